@@ -134,7 +134,7 @@ func startsWithVerb(b []byte) bool {
 	for _, v := range verbs {
 		if len(b) >= len(v) && bytes.EqualFold(b[:len(v)], []byte(v)) {
 			last := v[len(v)-1]
-			if last < 'A' || last > 'Z' || len(b) == len(v) || !isLetter(b[len(v)]) {
+			if last < 'A' || last > 'Z' || len(b) == len(v) || !isIdentifierByte(b[len(v)]) {
 				return true
 			}
 		}
@@ -142,7 +142,9 @@ func startsWithVerb(b []byte) bool {
 	return false
 }
 
-func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_' }
+func isIdentifierByte(c byte) bool {
+	return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_'
+}
 
 // joinChunks joins a string that was sent as length-prefixed chunks, up to a zero length or the end of b.
 func joinChunks(b []byte) []byte {
@@ -234,16 +236,16 @@ func oraError(b []byte) (code string, text []byte) {
 }
 
 // connectData returns the descriptor of a connect packet, or "" if it follows in a data packet.
-func connectData(b []byte) (descriptor string, proto uint16, ok bool) {
+func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	if len(b) < headerBytes+connectFixed-6 {
 		return "", 0, false
 	}
 	r := wire.NewReader(b[headerBytes:])
-	proto = r.BE16()
+	version = r.BE16()
 	r.Skip(14)
-	n, from := int(r.BE16()), int(r.BE16())
-	if r.Short() || from > len(b) {
-		return "", proto, n == 0 || from >= len(b)
+	n, offset := int(r.BE16()), int(r.BE16())
+	if r.Short() || offset > len(b) {
+		return "", version, n == 0 || offset >= len(b)
 	}
-	return string(b[from:min(len(b), from+n)]), proto, true
+	return string(b[offset:min(len(b), offset+n)]), version, true
 }

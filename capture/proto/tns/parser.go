@@ -48,11 +48,11 @@ func (t *Transaction) Event(e *event.Event) {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames  wire.Frames
-	large   bool // lengths have four bytes
-	user    string
-	service string
-	current *Transaction
+	frames      wire.Frames
+	wideLengths bool // lengths have four bytes
+	user        string
+	service     string
+	current     *Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -69,7 +69,7 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b))
-	if p.large || n == 0 {
+	if p.wideLengths || n == 0 {
 		n = int64(binary.BigEndian.Uint32(b))
 	}
 	if n < headerBytes || n > 2<<20 || b[4] == 0 || b[4] > typeLast {
@@ -90,13 +90,13 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n := int(binary.BigEndian.Uint16(b))
-	proto1 := binary.BigEndian.Uint16(b[8:])
-	compatible := binary.BigEndian.Uint16(b[10:])
-	size := int(binary.BigEndian.Uint16(b[24:]))
-	from := int(binary.BigEndian.Uint16(b[26:]))
-	if n < 34 || proto1 < 300 || proto1 > 340 || compatible > proto1 || compatible < 200 || from < 26 || from > n ||
-		size > 4096 {
+	packetLen := int(binary.BigEndian.Uint16(b))
+	version := binary.BigEndian.Uint16(b[8:])
+	minVersion := binary.BigEndian.Uint16(b[10:])
+	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
+	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
+	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 || descriptorOffset < 26 || descriptorOffset > packetLen ||
+		descriptorLen > 4096 {
 		return proto.No
 	}
 	if p.Dir == flow.ToClient {
@@ -157,7 +157,7 @@ func (p *Parser) finish() {
 func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 	switch b[4] {
 	case typeConnect:
-		p.large = false
+		p.wideLengths = false
 		if t := p.current; t != nil && t.connect && !t.Answering { // the connect packet was resent
 			return
 		}
@@ -252,7 +252,7 @@ func (p *Parser) parseLogin(c *proto.Context, b []byte) {
 func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
-		p.large = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
+		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
 	}
 	if t == nil {
 		return
