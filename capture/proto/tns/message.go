@@ -95,12 +95,14 @@ func isPrintable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c =
 // findStatement finds SQL text in a client's call: a verb preceded by the length of the string, or of its first chunk.
 func findStatement(b []byte) []byte {
 	for at := 1; at < len(b); at++ {
+		// Skip bytes with which no entry of verbs can begin.
 		if c := b[at] | 0x20; (c < 'a' || c > 'w') && b[at] != '/' && b[at] != '-' && b[at] != '(' {
 			continue
 		}
 		if !startsWithVerb(b[at:]) {
 			continue
 		}
+		// 0xfe introduces a string that is sent in chunks.
 		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= 4 {
 			if text := joinChunks(b[at-1:]); text != nil {
 				return text
@@ -185,7 +187,8 @@ func authAttribute(b []byte, name string) string {
 	return string(rest[:n])
 }
 
-// loginUser finds the user's name before the first AUTH_ attribute.
+// loginUser finds the user's name before the first AUTH_ attribute. It steps back over the attribute's length fields,
+// and then searches backwards for a length byte that matches the printable text after it.
 func loginUser(b []byte) string {
 	at := bytes.Index(b, []byte("AUTH_"))
 	if at < 6 {
@@ -242,6 +245,7 @@ func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	}
 	r := wire.NewReader(b[headerBytes:])
 	version = r.BE16()
+	// Skip the connection options. The descriptor's length and offset follow them.
 	r.Skip(14)
 	n, offset := int(r.BE16()), int(r.BE16())
 	if r.Short() || offset > len(b) {

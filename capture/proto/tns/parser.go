@@ -64,6 +64,7 @@ func New(bool) proto.Parser {
 	return p
 }
 
+// packetSize implements wire.Frames.Size. The header begins with the packet's length, and byte 4 is its type.
 func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
@@ -171,6 +172,7 @@ func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 		}
 		p.applyDescriptor(t, descriptor)
 	case typeData:
+		// Two bytes of data flags follow the header.
 		if len(b) > headerBytes+2 {
 			p.parseCall(c, b[headerBytes+2:])
 		}
