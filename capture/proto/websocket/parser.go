@@ -60,13 +60,13 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.begun = true
 	}
-	h := &p.dirs[dir]
+	side := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
-		if h.skip > 0 {
-			n := min(h.skip, uint64(len(rest)))
-			h.skip -= n
+		if side.skip > 0 {
+			n := min(side.skip, uint64(len(rest)))
+			side.skip -= n
 			done += int(n)
 			continue
 		}
@@ -132,14 +132,14 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 			payload[i] ^= key[i&3]
 		}
 	}
-	h := &p.dirs[dir]
-	h.skip = t.Length - uint64(n)
-	if h.skip > 0 {
+	side := &p.dirs[dir]
+	side.skip = t.Length - uint64(n)
+	if side.skip > 0 {
 		t.Anomaly("skip_end_of_payload")
 	}
 	t.Payload = payload
 	if t.Opcode < 8 { // control frames may come between the fragments of a message
-		h.reassemble(t)
+		side.reassemble(t)
 	}
 	c.Begin(t)
 	t.Touch(dir)
@@ -212,9 +212,9 @@ func (s *directionState) decompress(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.dirs[dir]
-	if h.skip >= uint64(n) {
-		h.skip -= uint64(n)
+	side := &p.dirs[dir]
+	if side.skip >= uint64(n) {
+		side.skip -= uint64(n)
 		return proto.Continue
 	}
 	return proto.Fail
