@@ -55,6 +55,7 @@ var Frames = []string{"pdu", "header", "data"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if dir == flow.ToServer && !p.begun {
+		// The client is still speaking HTTP, so the upgrade did not take effect.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
@@ -86,6 +87,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseFrame parses one frame (RFC 6455 5.2). It returns the bytes consumed, 0 if the frame is incomplete, and false if
 // it is invalid.
 func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int, bool) {
+	// The reserved bits RSV2 and RSV3 must be clear.
 	if b[0]&0x30 != 0 {
 		return 0, false
 	}
@@ -199,6 +201,7 @@ func (s *directionState) decompress(t *Transaction) {
 	}
 	_, err := s.inflate.Write(t.Payload, sink)
 	if err == nil {
+		// The sender strips these four bytes from the end of each message.
 		_, err = s.inflate.Write([]byte{0, 0, 0xff, 0xff}, sink)
 	}
 	if total > payloadMax {
