@@ -24,6 +24,7 @@ type Sample struct {
 	bytes    int
 }
 
+// excerpt holds the frames that one worker copied during a short interval.
 type excerpt struct {
 	tap      *Tap
 	frames   []source.Frame
@@ -45,6 +46,7 @@ func (s *Sample) Traffic() (t Traffic) {
 	s.mu.Lock()
 	excerpts := slices.Clone(s.excerpts)
 	s.mu.Unlock()
+	// firsts holds each worker's oldest excerpt, at the same index as its frames in t.Runs.
 	var firsts []excerpt
 	for _, e := range excerpts {
 		i := slices.IndexFunc(firsts, func(first excerpt) bool { return first.tap == e.tap })
@@ -86,7 +88,7 @@ func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 
 // Frame counts a frame, and copies it if the allowance permits.
 func (t *Tap) Frame(f *source.Frame) {
-	// the second case: the clock was set back
+	// Start a new excerpt if the current one has ended, or if the clock was set back.
 	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) {
 		t.Flush()
 		t.current.from = f.Time
