@@ -86,106 +86,106 @@ func (b *bpfBuilder) program() []bpf.Instruction {
 // Only the first fragment of a packet has the inner headers, so all fragments are hashed by their outer addresses. So
 // are the unfragmented packets of the tunnels in fragmented, or their flows would be split between two rings.
 func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
-	s := &bpfBuilder{labels: map[string]int{}, jumps: map[int][2]string{}}
+	asm := &bpfBuilder{labels: map[string]int{}, jumps: map[int][2]string{}}
 	// Throughout, register X holds the offset from the network header.
 	load := func(off uint32, size int) bpf.Instruction { return bpf.LoadIndirect{Off: network + off, Size: size} }
-	plus := func(n uint32) { s.add(bpf.ALUOpConstant{Op: bpf.ALUOpAdd, Val: n}) }
-	plusX := bpf.ALUOpX{Op: bpf.ALUOpAdd}
-	s.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, proto)
-	s.jumpIf(bpf.JumpEqual, 0x0800, "ip4", "")
-	s.jumpIf(bpf.JumpEqual, 0x86dd, "inner6", "none")
-	s.mark("ip4")
+	addConst := func(n uint32) { asm.add(bpf.ALUOpConstant{Op: bpf.ALUOpAdd, Val: n}) }
+	addX := bpf.ALUOpX{Op: bpf.ALUOpAdd}
+	asm.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, proto)
+	asm.jumpIf(bpf.JumpEqual, 0x0800, "ip4", "")
+	asm.jumpIf(bpf.JumpEqual, 0x86dd, "inner6", "none")
+	asm.mark("ip4")
 	if len(fragmented) > tunnelsMax {
-		s.jump("outer")
+		asm.jump("outer")
 	} else if len(fragmented) > 0 {
-		s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0},
+		asm.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0},
 			bpf.ALUOpX{Op: bpf.ALUOpXor},
 			bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
 		for _, key := range fragmented {
-			s.jumpIf(bpf.JumpEqual, uint32(key), "outer", "")
+			asm.jumpIf(bpf.JumpEqual, uint32(key), "outer", "")
 		}
 	}
-	s.add(load(6, 2))
-	s.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
-	s.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
-		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{},
+	asm.add(load(6, 2))
+	asm.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
+	asm.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
+		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, addX, bpf.TAX{},
 		bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	// X points past the IP header.
-	s.jumpIf(bpf.JumpEqual, 4, "at4", "")
-	s.jumpIf(bpf.JumpEqual, 41, "inner6", "")
-	s.jumpIf(bpf.JumpEqual, 47, "gre", "")
-	s.jumpIf(bpf.JumpEqual, 17, "", "outer")
-	s.add(load(2, 2))
-	s.jumpIf(bpf.JumpEqual, 4789, "vxlan", "")
-	s.jumpIf(bpf.JumpEqual, 8472, "vxlan", "")
-	s.jumpIf(bpf.JumpEqual, 6081, "geneve", "")
-	s.jumpIf(bpf.JumpEqual, 2152, "", "outer")
-	s.add(load(8, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0})
-	s.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
-	s.add(bpf.TXA{})
-	plus(16)
-	s.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // optional fields; extension headers are not followed
-	s.add(bpf.TXA{})
-	plus(4)
-	s.add(bpf.TAX{})
-	s.jump("byVersion")
-	s.mark("geneve")
-	s.add(load(8, 1), bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0x3f}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4},
-		plusX)
-	plus(16)
-	s.add(bpf.TAX{})
-	s.jump("ethernet")
-	s.mark("vxlan") // the VNI flag must be set, or this is another protocol on that port
-	s.add(load(8, 1))
-	s.jumpIf(bpf.JumpBitsSet, 8, "", "outer")
-	s.add(bpf.TXA{})
-	plus(16)
-	s.add(bpf.TAX{})
-	s.jump("ethernet")
-	s.mark("gre") // flags and type; checksum, key and sequence number are four bytes each
-	s.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
+	asm.jumpIf(bpf.JumpEqual, 4, "at4", "")
+	asm.jumpIf(bpf.JumpEqual, 41, "inner6", "")
+	asm.jumpIf(bpf.JumpEqual, 47, "gre", "")
+	asm.jumpIf(bpf.JumpEqual, 17, "", "outer")
+	asm.add(load(2, 2))
+	asm.jumpIf(bpf.JumpEqual, 4789, "vxlan", "")
+	asm.jumpIf(bpf.JumpEqual, 8472, "vxlan", "")
+	asm.jumpIf(bpf.JumpEqual, 6081, "geneve", "")
+	asm.jumpIf(bpf.JumpEqual, 2152, "", "outer")
+	asm.add(load(8, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0})
+	asm.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
+	asm.add(bpf.TXA{})
+	addConst(16)
+	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
+	asm.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // optional fields; extension headers are not followed
+	asm.add(bpf.TXA{})
+	addConst(4)
+	asm.add(bpf.TAX{})
+	asm.jump("byVersion")
+	asm.mark("geneve")
+	asm.add(load(8, 1), bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0x3f}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4},
+		addX)
+	addConst(16)
+	asm.add(bpf.TAX{})
+	asm.jump("ethernet")
+	asm.mark("vxlan") // the VNI flag must be set, or this is another protocol on that port
+	asm.add(load(8, 1))
+	asm.jumpIf(bpf.JumpBitsSet, 8, "", "outer")
+	asm.add(bpf.TXA{})
+	addConst(16)
+	asm.add(bpf.TAX{})
+	asm.jump("ethernet")
+	asm.mark("gre") // flags and type; checksum, key and sequence number are four bytes each
+	asm.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
 	for _, bit := range [...]uint32{15, 13, 12} {
-		s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit},
+		asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit},
 			bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},
-			bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{})
+			bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, addX, bpf.TAX{})
 	}
-	s.add(bpf.TXA{})
-	plus(4)
-	s.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 1})
-	s.jumpIf(bpf.JumpEqual, 0x6558, "ethernet", "")
-	s.jumpIf(bpf.JumpEqual, 0x88be, "", "byVersion")
-	s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.jumpIf(bpf.JumpBitsSet, 0x1000, "", "ethernet") // ERSPAN type II has a header of 8 bytes
-	s.add(bpf.TXA{})
-	plus(8)
-	s.add(bpf.TAX{})
-	s.mark("ethernet")
-	s.add(load(12, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0}, bpf.TXA{})
-	plus(14)
-	s.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.jumpIf(bpf.JumpEqual, 0x8100, "", "byVersion")
-	s.add(bpf.TXA{})
-	plus(4)
-	s.add(bpf.TAX{})
-	s.mark("byVersion")
-	s.add(load(0, 1), bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 4})
-	s.jumpIf(bpf.JumpEqual, 4, "at4", "")
-	s.jumpIf(bpf.JumpEqual, 6, "inner6", "outer")
-	s.mark("outer")
-	s.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
-	s.mark("at4")
-	s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
-	s.jump("mix")
-	s.mark("inner6") // hash the last four bytes of each address, which vary most
-	s.add(load(20, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(36, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
-	s.mark("mix")
-	s.add(bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},
+	asm.add(bpf.TXA{})
+	addConst(4)
+	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 1})
+	asm.jumpIf(bpf.JumpEqual, 0x6558, "ethernet", "")
+	asm.jumpIf(bpf.JumpEqual, 0x88be, "", "byVersion")
+	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
+	asm.jumpIf(bpf.JumpBitsSet, 0x1000, "", "ethernet") // ERSPAN type II has a header of 8 bytes
+	asm.add(bpf.TXA{})
+	addConst(8)
+	asm.add(bpf.TAX{})
+	asm.mark("ethernet")
+	asm.add(load(12, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0}, bpf.TXA{})
+	addConst(14)
+	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
+	asm.jumpIf(bpf.JumpEqual, 0x8100, "", "byVersion")
+	asm.add(bpf.TXA{})
+	addConst(4)
+	asm.add(bpf.TAX{})
+	asm.mark("byVersion")
+	asm.add(load(0, 1), bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 4})
+	asm.jumpIf(bpf.JumpEqual, 4, "at4", "")
+	asm.jumpIf(bpf.JumpEqual, 6, "inner6", "outer")
+	asm.mark("outer")
+	asm.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
+	asm.mark("at4")
+	asm.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
+	asm.jump("mix")
+	asm.mark("inner6") // hash the last four bytes of each address, which vary most
+	asm.add(load(20, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(36, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
+	asm.mark("mix")
+	asm.add(bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},
 		bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x9e3779b1}, bpf.StoreScratch{Src: bpf.RegA, N: 2},
-		bpf.LoadScratch{Dst: bpf.RegA, N: 1}, plusX, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x85ebca6b},
+		bpf.LoadScratch{Dst: bpf.RegA, N: 1}, addX, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x85ebca6b},
 		bpf.LoadScratch{Dst: bpf.RegX, N: 2},
 		bpf.ALUOpX{Op: bpf.ALUOpXor}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 16}, bpf.RetA{})
-	s.mark("none")
-	s.add(bpf.RetConstant{Val: 0})
-	return s.program()
+	asm.mark("none")
+	asm.add(bpf.RetConstant{Val: 0})
+	return asm.program()
 }

@@ -48,17 +48,17 @@ func (in *input) fill(n int) ([]byte, error) {
 		in.end -= in.pos
 		in.pos = 0
 	}
-	for idle := 0; in.end < n && in.err == nil; {
+	for emptyReads := 0; in.end < n && in.err == nil; {
 		if in.end == len(in.buf) {
 			in.buf = append(in.buf, make([]byte, min(len(in.buf), 1<<20))...)
 		}
 		k, err := in.r.Read(in.buf[in.end:])
 		in.end += k
 		in.err = err
-		idle++
+		emptyReads++
 		if k > 0 {
-			idle = 0
-		} else if idle > 100 {
+			emptyReads = 0
+		} else if emptyReads > 100 {
 			in.err = io.ErrNoProgress
 		}
 	}

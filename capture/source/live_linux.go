@@ -185,7 +185,7 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 	defer func() { r.close() }() // r may have been replaced by then
 	defer l.counts.publish()
 	f := Frame{Link: l.tap.link, Iface: l.tap.iface}
-	ethernet, shared := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
+	ethernet, usesFanout := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
 	lastStats := time.Now()
 	lastTick := time.Now()
 	stopped := errors.New("stopped")
@@ -193,7 +193,7 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 		if ctx.Err() != nil {
 			return stopped
 		}
-		if key, found := fragmentedTunnel(f.Data, ethernet); found && shared {
+		if key, found := fragmentedTunnel(f.Data, ethernet); found && usesFanout {
 			if err := l.tap.pinTunnel(r, key); err != nil {
 				return err
 			}

@@ -9,7 +9,7 @@ import (
 
 // memory is a Source that reads a capture held in memory.
 type memory struct {
-	files
+	fileSource
 	name string
 	data []byte
 }

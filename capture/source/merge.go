@@ -94,7 +94,7 @@ type mergeFile struct {
 }
 
 // merge reads several files in the order of packet time.
-func (fi *files) merge(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
+func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
 	waiting, err := fi.sortByFirstPacket(list)
 	if err != nil {
 		return err
@@ -140,7 +140,7 @@ func (fi *files) merge(ctx context.Context, list []string, clock *pacer, emit fu
 
 // push reads a file's first frame that passes the filter, and adds the file to the heap. It closes a file that has no
 // such frame.
-func (fi *files) push(active *mergeHeap, m *mergeFile) error {
+func (fi *fileSource) push(active *mergeHeap, m *mergeFile) error {
 	err := fi.advance(m.openedFile)
 	if err == nil {
 		heap.Push(active, m)
@@ -154,7 +154,7 @@ func (fi *files) push(active *mergeHeap, m *mergeFile) error {
 }
 
 // sortByFirstPacket returns the files in the order of their first packets' times.
-func (fi *files) sortByFirstPacket(list []string) ([]*mergeFile, error) {
+func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 	members := make([]*mergeFile, 0, len(list))
 	for i, p := range list {
 		m := &mergeFile{path: p, order: i}

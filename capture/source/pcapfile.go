@@ -29,8 +29,8 @@ type FileOptions struct {
 	Sleep func(ctx context.Context, d time.Duration)
 }
 
-// files is a Source that reads capture files.
-type files struct {
+// fileSource is a Source that reads capture files.
+type fileSource struct {
 	paths  []string
 	opts   FileOptions
 	counts counts
@@ -48,7 +48,7 @@ func PcapFiles(paths []string, opts FileOptions) Source {
 	if opts.Sleep == nil {
 		opts.Sleep = func(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
 	}
-	return &files{paths: paths, opts: opts}
+	return &fileSource{paths: paths, opts: opts}
 }
 
 // CheckPcapFile reads the header and first packet of each capture at path, so that a bad file is found before anything
@@ -78,10 +78,10 @@ func CheckPcapFile(path string) error {
 }
 
 // Counters implements Source.
-func (fi *files) Counters() Counters { return fi.counts.load() }
+func (fi *fileSource) Counters() Counters { return fi.counts.load() }
 
 // Run implements Source.
-func (fi *files) Run(ctx context.Context, emit func(*Frame) error) error {
+func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 	if fi.opts.Filter != "" {
 		e, err := filter.Parse(fi.opts.Filter)
 		if err != nil {
@@ -96,11 +96,11 @@ func (fi *files) Run(ctx context.Context, emit func(*Frame) error) error {
 	clock := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
 	if fi.opts.Rebase != nil {
 		clock.rebase = true
-		clock.start = fi.opts.Rebase()
+		clock.rebaseTo = fi.opts.Rebase()
 	}
 	defer fi.counts.publish()
 	for round := 0; fi.opts.Repeat < 0 || round <= fi.opts.Repeat; round++ {
-		n := fi.counts.read
+		readBefore := fi.counts.read
 		if err := fi.readOnce(ctx, list, &clock, emit); err != nil {
 			if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 				return nil
@@ -110,7 +110,7 @@ func (fi *files) Run(ctx context.Context, emit func(*Frame) error) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if fi.counts.read == n {
+		if fi.counts.read == readBefore {
 			break // an empty file repeated for ever would spin
 		}
 		clock.nextRound()
@@ -127,7 +127,7 @@ type openedFile struct {
 }
 
 // open opens one capture file, sets up decompression and reads its header.
-func open(path string, c *counts, size int) (*openedFile, error) {
+func open(path string, c *counts, bufferSize int) (*openedFile, error) {
 	var in io.ReadCloser = io.NopCloser(os.Stdin)
 	name := "standard input"
 	if path != standardInput {
@@ -147,7 +147,7 @@ func open(path string, c *counts, size int) (*openedFile, error) {
 		release()
 		_ = in.Close() // opened for reading only
 	}
-	r, err := newReader(plain, name, c, size)
+	r, err := newReader(plain, name, c, bufferSize)
 	if err != nil {
 		closeAll()
 		return nil, err
@@ -157,7 +157,7 @@ func open(path string, c *counts, size int) (*openedFile, error) {
 
 // advance reads the next frame that passes the filter. It returns io.EOF at the end of the file, even if the file is
 // truncated.
-func (fi *files) advance(o *openedFile) error {
+func (fi *fileSource) advance(o *openedFile) error {
 	for {
 		o.f.Iface = o.iface
 		err := o.r.next(&o.f)
@@ -184,7 +184,7 @@ func (fi *files) advance(o *openedFile) error {
 }
 
 // readOnce replays all files for one round.
-func (fi *files) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
+func (fi *fileSource) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
 	if len(list) > 1 {
 		return fi.merge(ctx, list, clock, emit)
 	}
@@ -207,7 +207,7 @@ func (fi *files) readOnce(ctx context.Context, list []string, clock *pacer, emit
 	return nil
 }
 
-func (fi *files) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(*Frame) error) error {
+func (fi *fileSource) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(*Frame) error) error {
 	if !clock.disabled {
 		if wait := clock.adjust(f, fi.opts.Speed); wait > 0 {
 			fi.opts.Sleep(ctx, wait)
@@ -222,15 +222,15 @@ func (fi *files) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(
 
 // pacer shifts packet times and computes the delays of a replay.
 type pacer struct {
-	disabled bool // no shifting and no delays
-	rebase   bool
-	started  bool
-	start    time.Time     // clock when the first packet was emitted
-	offset   time.Duration // added to file times in this round
-	last     time.Time     // latest time emitted
-	begun    time.Time     // wall clock at the first packet
-	origin   time.Time     // emitted time of the first packet
-	newRound bool          // the next packet begins a round
+	disabled        bool // no shifting and no delays
+	rebase          bool
+	started         bool
+	rebaseTo        time.Time     // clock when the first packet was emitted
+	offset          time.Duration // added to file times in this round
+	last            time.Time     // latest time emitted
+	wallStart       time.Time     // wall clock at the first packet
+	firstPacketTime time.Time     // emitted time of the first packet
+	newRound        bool          // the next packet begins a round
 }
 
 // nextRound begins another round, whose first packet comes right after the last packet of the previous one.
@@ -240,10 +240,10 @@ func (p *pacer) adjust(f *Frame, speed float64) time.Duration {
 	if !p.started {
 		p.started = true
 		if p.rebase {
-			p.offset = p.start.Sub(f.Time)
+			p.offset = p.rebaseTo.Sub(f.Time)
 		}
-		p.origin = f.Time.Add(p.offset)
-		p.begun = time.Now()
+		p.firstPacketTime = f.Time.Add(p.offset)
+		p.wallStart = time.Now()
 	} else if p.newRound {
 		p.offset = p.last.Add(time.Microsecond).Sub(f.Time)
 	}
@@ -255,9 +255,9 @@ func (p *pacer) adjust(f *Frame, speed float64) time.Duration {
 	if speed <= 0 {
 		return 0
 	}
-	due := time.Duration(float64(f.Time.Sub(p.origin)) / speed)
+	due := time.Duration(float64(f.Time.Sub(p.firstPacketTime)) / speed)
 	if due <= 0 {
 		return 0
 	}
-	return due - time.Since(p.begun)
+	return due - time.Since(p.wallStart)
 }

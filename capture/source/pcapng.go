@@ -182,7 +182,7 @@ func (i *ngInterface) timeOf(units uint64) time.Time {
 
 // parsePacketBlock parses a packet block into f. It returns false if the block is malformed and must be skipped.
 func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, error) {
-	var index, n, orig uint32
+	var index, capturedLen, origLen uint32
 	var stamp uint64
 	timed := true
 	switch kind {
@@ -192,8 +192,8 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		}
 		index = r.order.Uint32(b)
 		stamp = uint64(r.order.Uint32(b[4:]))<<32 | uint64(r.order.Uint32(b[8:]))
-		n = r.order.Uint32(b[12:])
-		orig = r.order.Uint32(b[16:])
+		capturedLen = r.order.Uint32(b[12:])
+		origLen = r.order.Uint32(b[16:])
 		b = b[20:]
 	case blockPacket:
 		if len(b) < 20 {
@@ -201,23 +201,23 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		}
 		index = uint32(r.order.Uint16(b))
 		stamp = uint64(r.order.Uint32(b[4:]))<<32 | uint64(r.order.Uint32(b[8:]))
-		n = r.order.Uint32(b[12:])
-		orig = r.order.Uint32(b[16:])
+		capturedLen = r.order.Uint32(b[12:])
+		origLen = r.order.Uint32(b[16:])
 		b = b[20:]
 	default:
 		if len(b) < 4 || len(r.ifaces) == 0 {
 			return false, nil
 		}
-		orig = r.order.Uint32(b)
+		origLen = r.order.Uint32(b)
 		timed = false
-		n = orig
+		capturedLen = origLen
 		if s := r.ifaces[0].snaplen; s > 0 {
-			n = min(n, s)
+			capturedLen = min(capturedLen, s)
 		}
-		n = min(n, uint32(len(b)-4))
+		capturedLen = min(capturedLen, uint32(len(b)-4))
 		b = b[4:]
 	}
-	if uint64(index) >= uint64(len(r.ifaces)) || uint64(n) > uint64(len(b)) || n > frameBytesMax {
+	if uint64(index) >= uint64(len(r.ifaces)) || uint64(capturedLen) > uint64(len(b)) || capturedLen > frameBytesMax {
 		return false, nil
 	}
 	i := &r.ifaces[index]
@@ -225,9 +225,9 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		r.last = i.timeOf(stamp)
 	}
 	f.Time = r.last
-	f.Data = b[:n]
+	f.Data = b[:capturedLen]
 	f.Link = i.link
-	f.OrigLen = int(min(max(orig, n), 1<<30))
+	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
 	if i.name != "" {
 		f.Iface = i.name
 	}

@@ -18,11 +18,11 @@ const (
 	// interfacesMax bounds the interfaces of one pcapng section.
 	interfacesMax = 4096
 
-	magicMicro  = 0xa1b2c3d4
-	magicNano   = 0xa1b23c4d
-	magicNG     = 0x0a0d0d0a
-	magicKuzn   = 0xa1b2cd34 // a "modified" pcap with 24-byte records
-	headerBytes = 24
+	magicMicro    = 0xa1b2c3d4
+	magicNano     = 0xa1b23c4d
+	magicNG       = 0x0a0d0d0a
+	magicModified = 0xa1b2cd34 // a "modified" pcap with 24-byte records
+	headerBytes   = 24
 )
 
 // errTruncated means that the input ended inside a record. The earlier records are valid.
@@ -35,8 +35,8 @@ type reader interface {
 }
 
 // newReader detects the format from the first bytes. name is used in errors.
-func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
-	in := newInput(r, name, size)
+func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, error) {
+	in := newInput(r, name, bufferSize)
 	head, err := in.peek(4)
 	if err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, errTruncated) {
@@ -52,7 +52,7 @@ func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 		return newClassicReader(in, true, be == magicNano)
 	case le == magicNG:
 		return &ngReader{in: in, counts: c}, nil
-	case le == magicKuzn || be == magicKuzn:
+	case le == magicModified || be == magicModified:
 		return nil, fmt.Errorf("reading %s: %w: a modified pcap of old Linux libpcap; convert it with editcap -F pcap",
 			name, ErrFormat)
 	}
@@ -103,18 +103,18 @@ func (r *classicReader) next(f *Frame) error {
 	}
 	sec := binary.LittleEndian.Uint32(h)
 	frac := binary.LittleEndian.Uint32(h[4:])
-	n := binary.LittleEndian.Uint32(h[8:])
-	orig := binary.LittleEndian.Uint32(h[12:])
+	capturedLen := binary.LittleEndian.Uint32(h[8:])
+	origLen := binary.LittleEndian.Uint32(h[12:])
 	if r.bigEndian {
 		sec = binary.BigEndian.Uint32(h)
 		frac = binary.BigEndian.Uint32(h[4:])
-		n = binary.BigEndian.Uint32(h[8:])
-		orig = binary.BigEndian.Uint32(h[12:])
+		capturedLen = binary.BigEndian.Uint32(h[8:])
+		origLen = binary.BigEndian.Uint32(h[12:])
 	}
-	if n > frameBytesMax {
-		return in.formatError("a packet claims %d bytes (at most %d are possible)", n, frameBytesMax)
+	if capturedLen > frameBytesMax {
+		return in.formatError("a packet claims %d bytes (at most %d are possible)", capturedLen, frameBytesMax)
 	}
-	b, err := in.peek(16 + int(n))
+	b, err := in.peek(16 + int(capturedLen))
 	if err != nil {
 		if errors.Is(err, io.EOF) {
 			return errTruncated
@@ -124,7 +124,7 @@ func (r *classicReader) next(f *Frame) error {
 	in.skip(len(b))
 	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.unit)).UTC()
 	f.Data = b[16:]
-	f.OrigLen = int(min(max(orig, n), 1<<30))
+	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
 	f.Link = r.link
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 
 // stream is a capture that is read once, while it arrives.
 type stream struct {
-	files
+	fileSource
 	file *openedFile
 }
 
