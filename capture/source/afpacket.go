@@ -10,7 +10,8 @@ import (
 
 // LiveOptions configures the capture of an interface. A zero field takes the default in its comment.
 type LiveOptions struct {
-	// bytes kept of a frame; maximum and default 262144, because NICs and the kernel merge packets to 64 KiB and more
+	// SnapLen is the number of bytes kept of a frame. Its maximum and default is 262144, because NICs and the kernel
+	// merge packets to 64 KiB and more.
 	SnapLen      int
 	RingBytes    int           // size of each source's ring, shared with the kernel; default 32 MiB
 	BlockBytes   int           // size of the ring's blocks, a power of two from 64 KiB; default 1 MiB

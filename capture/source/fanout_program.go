@@ -18,6 +18,7 @@ type tunnelKey uint32
 // returns the tunnel's key.
 func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 	be, ip := binary.BigEndian, frame
+	// Skip the Ethernet header and at most one VLAN tag. The EtherType must be IPv4.
 	if ethernet {
 		at := 12
 		if len(frame) >= 18 && (be.Uint16(frame[at:]) == 0x8100 || be.Uint16(frame[at:]) == 0x88a8) {
@@ -28,11 +29,14 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 		}
 		ip = frame[at+2:]
 	}
+	// A first fragment has the more-fragments flag and offset 0.
 	if len(ip) < 20 || ip[0]>>4 != 4 || be.Uint16(ip[6:])&0x3fff != 0x2000 {
 		return 0, false
 	}
 	key := tunnelKey(be.Uint32(ip[12:]) ^ be.Uint32(ip[16:]))
 	udp := ip[min(int(ip[0]&15)*4, len(ip)):]
+	// The tunnels are VXLAN (UDP ports 4789 and 8472), GENEVE (6081), GTP-U (2152), IP in IP (protocols 4 and 41) and
+	// GRE (47).
 	if ip[9] == 17 {
 		return key, len(udp) >= 4 && slices.Contains([]uint16{4789, 8472, 6081, 2152}, be.Uint16(udp[2:]))
 	}
@@ -60,6 +64,7 @@ func (b *bpfBuilder) jump(to string) {
 	b.add(bpf.Jump{})
 }
 
+// program resolves the labels and returns the instructions.
 func (b *bpfBuilder) program() []bpf.Instruction {
 	for at, to := range b.jumps {
 		skip := func(name string) uint32 {
@@ -95,6 +100,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.jumpIf(bpf.JumpEqual, 0x0800, "ip4", "")
 	asm.jumpIf(bpf.JumpEqual, 0x86dd, "inner6", "none")
 	asm.mark("ip4")
+	// Use the outer addresses if their XOR is the key of a fragmented tunnel.
 	if len(fragmented) > tunnelsMax {
 		asm.jump("outer")
 	} else if len(fragmented) > 0 {
@@ -105,12 +111,14 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 			asm.jumpIf(bpf.JumpEqual, uint32(key), "outer", "")
 		}
 	}
+	// Use the outer addresses for a fragment. Otherwise load the IP protocol, and skip the IP header.
 	asm.add(load(6, 2))
 	asm.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
 	asm.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
 		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, addX, bpf.TAX{},
 		bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	// X points past the IP header.
+	// X points past the IP header. Branch on the protocol (4 and 41 are IP in IP, 47 is GRE, 17 is UDP), and then on
+	// the UDP destination port.
 	asm.jumpIf(bpf.JumpEqual, 4, "at4", "")
 	asm.jumpIf(bpf.JumpEqual, 41, "inner6", "")
 	asm.jumpIf(bpf.JumpEqual, 47, "gre", "")
@@ -120,6 +128,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.jumpIf(bpf.JumpEqual, 8472, "vxlan", "")
 	asm.jumpIf(bpf.JumpEqual, 6081, "geneve", "")
 	asm.jumpIf(bpf.JumpEqual, 2152, "", "outer")
+	// Port 2152 is GTP-U. Check its flags, and skip the UDP and GTP headers of 8 bytes each.
 	asm.add(load(8, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0})
 	asm.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
 	asm.add(bpf.TXA{})
@@ -130,6 +139,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	addConst(4)
 	asm.add(bpf.TAX{})
 	asm.jump("byVersion")
+	// Skip the UDP and GENEVE headers, and the options, whose length is in 4-byte words.
 	asm.mark("geneve")
 	asm.add(load(8, 1), bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 0x3f}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4},
 		addX)
@@ -153,6 +163,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.add(bpf.TXA{})
 	addConst(4)
 	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 1})
+	// 0x6558 is bridged Ethernet. 0x88be is ERSPAN, which is of type II if the GRE header has a sequence number.
 	asm.jumpIf(bpf.JumpEqual, 0x6558, "ethernet", "")
 	asm.jumpIf(bpf.JumpEqual, 0x88be, "", "byVersion")
 	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
@@ -160,6 +171,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.add(bpf.TXA{})
 	addConst(8)
 	asm.add(bpf.TAX{})
+	// Skip the inner Ethernet header and at most one VLAN tag.
 	asm.mark("ethernet")
 	asm.add(load(12, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0}, bpf.TXA{})
 	addConst(14)
@@ -168,17 +180,20 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.add(bpf.TXA{})
 	addConst(4)
 	asm.add(bpf.TAX{})
+	// X points to what should be an IP header. Branch on its version.
 	asm.mark("byVersion")
 	asm.add(load(0, 1), bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 4})
 	asm.jumpIf(bpf.JumpEqual, 4, "at4", "")
 	asm.jumpIf(bpf.JumpEqual, 6, "inner6", "outer")
 	asm.mark("outer")
 	asm.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
+	// Store the two IPv4 addresses at X in scratch slots 0 and 1.
 	asm.mark("at4")
 	asm.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
 	asm.jump("mix")
 	asm.mark("inner6") // hash the last four bytes of each address, which vary most
 	asm.add(load(20, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(36, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
+	// Hash the XOR and the sum of the two slots, neither of which depends on the direction.
 	asm.mark("mix")
 	asm.add(bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},
 		bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x9e3779b1}, bpf.StoreScratch{Src: bpf.RegA, N: 2},

@@ -86,6 +86,7 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 				continue
 			}
 			ticked = now
+			// After an idle second, emit an empty frame to advance the clock.
 			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
 		case err != nil:
 			return fmt.Errorf("capturing %s: %w", s.iface, err)

@@ -273,7 +273,7 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 func deviceType(iface string) (int, error) {
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		// no right to capture; that error is reported later
+		// This process may not capture, which is reported later. Fall back to /sys.
 		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type")
 		if readErr != nil {
 			return 0, err

@@ -59,6 +59,7 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 // flag loses nothing.
 func (l *live) watchCarrier(r *ring) {
 	switch {
+	// Only the first source watches the carrier.
 	case l.index > 0:
 	case r.hasCarrier():
 		l.noCarrier = false

@@ -225,7 +225,7 @@ type pacer struct {
 	disabled        bool // no shifting and no delays
 	rebase          bool
 	started         bool
-	rebaseTo        time.Time     // clock when the first packet was emitted
+	rebaseTo        time.Time     // the time to which the first packet is shifted, if rebase is set
 	offset          time.Duration // added to file times in this round
 	last            time.Time     // latest time emitted
 	wallStart       time.Time     // wall clock at the first packet
@@ -236,6 +236,7 @@ type pacer struct {
 // nextRound begins another round, whose first packet comes right after the last packet of the previous one.
 func (p *pacer) nextRound() { p.newRound = true }
 
+// adjust shifts the time of f, and returns how long to wait before delivering it at the given replay speed.
 func (p *pacer) adjust(f *Frame, speed float64) time.Duration {
 	if !p.started {
 		p.started = true

@@ -155,6 +155,7 @@ func (i *ngInterface) applyOption(code uint16, v []byte, order binary.ByteOrder)
 	case code == optName && len(v) <= 256:
 		i.name = string(v)
 	case code == optTSResol && len(v) == 1:
+		// The resolution is a negative power of 2 if the top bit is set, and otherwise of 10.
 		exp := v[0] & 0x7f
 		switch {
 		case v[0]&0x80 != 0 && exp < 63:

@@ -41,7 +41,7 @@ const (
 var native = binary.NativeEndian
 
 func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
-	// protocol 0: nothing arrives before bind
+	// With protocol 0, the socket receives nothing before bind.
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,8 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("mapping the ring: %w", err)
 	}
-	// Until every ring of the interface has joined the group, each would receive every packet, so drop all.
+	// Until every ring of the interface has joined the fanout group, each would receive every packet. So begin with the
+	// filter "ret #0", which drops all.
 	if err := r.setFilter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
 		return nil, err
 	}
@@ -198,6 +199,8 @@ func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 		f.OrigLen = max(int(native.Uint32(h[hdrLen:])), size)
 		st := native.Uint32(h[hdrStatus:])
 		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
+		// The kernel has stripped a VLAN tag. Move the MAC addresses into the reserved space, and reinsert the tag
+		// after them.
 		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {
 			tpid := uint16(unix.ETH_P_8021Q)
 			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
