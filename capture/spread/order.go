@@ -22,13 +22,13 @@ type position struct {
 	_        [48]byte
 }
 
-// idle is a sentinel frame number greater than every real one.
-const idle = math.MaxUint64
+// noFrame is a sentinel frame number greater than every real one.
+const noFrame = math.MaxUint64
 
 func (o *order) init(workers int) {
 	o.positions = make([]position, workers)
 	o.moved = sync.NewCond(&o.mu)
-	o.lowestAwaited.Store(idle)
+	o.lowestAwaited.Store(noFrame)
 }
 
 // start positions all workers after frame number.
@@ -72,7 +72,7 @@ func (o *order) begin(i int, number uint64) {
 func (o *order) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		o.positions[i].current.Store(n + 1)
-		o.wakeWaiters(idle - 1) // if it has no more, it is past everything below the frontier
+		o.wakeWaiters(noFrame - 1) // if it has no more, it is past everything below the frontier
 	}
 }
 
@@ -86,7 +86,7 @@ func (o *order) beginFlush(number uint64) {
 }
 
 // endFlush notes that worker i has ended its flows.
-func (o *order) endFlush(i int) { o.begin(i, idle-1) }
+func (o *order) endFlush(i int) { o.begin(i, noFrame-1) }
 
 // wakeWaiters wakes the waiting workers if reaching frame number may unblock one of them. Waking them at every frame
 // would cost more than processing the frame.
@@ -95,7 +95,7 @@ func (o *order) wakeWaiters(number uint64) {
 		return
 	}
 	o.mu.Lock() // a waiter between its check and its sleep must not miss the wake-up
-	o.lowestAwaited.Store(idle)
+	o.lowestAwaited.Store(noFrame)
 	o.mu.Unlock()
 	o.moved.Broadcast()
 }

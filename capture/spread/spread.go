@@ -123,8 +123,8 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 		s.send(i)
 	}
 	s.order.advanceFrontier(s.number + 1)
-	for _, x := range s.slots {
-		close(x.queue)
+	for _, slot := range s.slots {
+		close(slot.queue)
 	}
 	group.Wait()
 	s.flush()
@@ -138,13 +138,13 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 func (s *Spread) flush() {
 	var group sync.WaitGroup
 	s.order.beginFlush(s.number)
-	for i, x := range s.slots {
+	for i, slot := range s.slots {
 		group.Go(func() {
 			if s.unordered {
 				s.order.endFlush(i)
 			}
 			s.acquireToken()
-			x.worker.Flush()
+			slot.worker.Flush()
 			s.releaseToken()
 			s.order.endFlush(i)
 		})
@@ -172,11 +172,11 @@ func (s *Spread) dispatch(f *source.Frame) {
 }
 
 func (s *Spread) add(i int, number uint64, f *source.Frame) {
-	x := s.slots[i]
-	if x.pending == nil {
-		x.pending = s.emptyBatch()
+	slot := s.slots[i]
+	if slot.pending == nil {
+		slot.pending = s.emptyBatch()
 	}
-	b := x.pending
+	b := slot.pending
 	at := len(b.bytes)
 	b.bytes = append(b.bytes, f.Data...)
 	b.frames = append(b.frames, *f)
@@ -186,13 +186,13 @@ func (s *Spread) add(i int, number uint64, f *source.Frame) {
 
 // send queues the pending batch of worker i. It never blocks, because a queue can hold all batches.
 func (s *Spread) send(i int) {
-	x := s.slots[i]
-	if x.pending == nil {
+	slot := s.slots[i]
+	if slot.pending == nil {
 		return
 	}
-	s.order.markSent(i, x.pending.numbers)
-	x.queue <- x.pending
-	x.pending = nil
+	s.order.markSent(i, slot.pending.numbers)
+	slot.queue <- slot.pending
+	slot.pending = nil
 }
 
 // emptyBatch returns a free batch, blocking if all are in use. Before blocking it sends every pending batch, because
@@ -217,9 +217,9 @@ func (s *Spread) emptyBatch() *batch {
 // lowestUnsent is the lowest number that no worker has been sent yet.
 func (s *Spread) lowestUnsent() uint64 {
 	low := s.number + 1
-	for _, x := range s.slots {
-		if x.pending != nil && len(x.pending.numbers) > 0 {
-			low = min(low, x.pending.numbers[0])
+	for _, slot := range s.slots {
+		if slot.pending != nil && len(slot.pending.numbers) > 0 {
+			low = min(low, slot.pending.numbers[0])
 		}
 	}
 	return low
@@ -227,15 +227,15 @@ func (s *Spread) lowestUnsent() uint64 {
 
 // work is the goroutine of worker i.
 func (s *Spread) work(i int) {
-	x := s.slots[i]
-	for b := range x.queue {
+	slot := s.slots[i]
+	for b := range slot.queue {
 		s.acquireToken()
 		for k := range b.frames {
 			if n := b.numbers[k]; n > 0 {
 				s.order.begin(i, n)
-				x.worker.FrameAt(n, &b.frames[k])
+				slot.worker.FrameAt(n, &b.frames[k])
 			} else {
-				x.worker.Tick(b.frames[k].Time)
+				slot.worker.Tick(b.frames[k].Time)
 			}
 		}
 		s.order.done(i, b.numbers)
@@ -260,16 +260,16 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	p.UseFrameLength() // assign it to its flow's worker even if that worker will not parse it
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
-		slot := &s.owner[h]
-		if *slot == 0 {
+		owner := &s.owner[h]
+		if *owner == 0 {
 			for k, x := range s.slots {
 				if x.bytesAssigned < s.slots[i].bytesAssigned {
 					i = k
 				}
 			}
-			*slot = uint8(i + 1)
+			*owner = uint8(i + 1)
 		}
-		i = int(*slot) - 1
+		i = int(*owner) - 1
 	}
 	s.slots[i].bytesAssigned += uint64(len(f.Data))
 	return i
