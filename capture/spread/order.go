@@ -10,7 +10,7 @@ import (
 type order struct {
 	frontier      atomic.Uint64 // every frame below it has been sent
 	positions     []position
-	lowestAwaited atomic.Uint64 // lowest frame at which a worker is waiting; idle if none is
+	lowestAwaited atomic.Uint64 // lowest frame at which a worker is waiting; noFrame if none is
 	mu            sync.Mutex
 	moved         *sync.Cond
 }
@@ -47,6 +47,7 @@ func (o *order) markSent(i int, numbers []uint64) {
 	}
 }
 
+// highestNumber returns the last frame number of a batch, skipping clock ticks, which have the number 0.
 func highestNumber(numbers []uint64) uint64 {
 	for k := len(numbers) - 1; k >= 0; k-- {
 		if numbers[k] > 0 {
@@ -72,7 +73,7 @@ func (o *order) begin(i int, number uint64) {
 func (o *order) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		o.positions[i].current.Store(n + 1)
-		o.wakeWaiters(noFrame - 1) // if it has no more, it is past everything below the frontier
+		o.wakeWaiters(noFrame - 1) // wake all waiters: a worker without further frames is past everything below the frontier
 	}
 }
 
@@ -128,6 +129,7 @@ func (o *order) othersPast(i int, number uint64) bool {
 		p := &o.positions[k]
 		last := p.lastSent.Load()
 		current := p.current.Load()
+		// A worker is also past if it has finished all that it was sent, and no earlier frame remains unsent.
 		if current >= number || current > last && frontier >= number {
 			continue
 		}

@@ -28,7 +28,8 @@ const (
 	WorkersMax = 255
 )
 
-// batch is frames on their way to a worker, with the bytes they refer to.
+// batch holds frames on their way to a worker, and the bytes that they refer to. A frame with the number 0 is a clock
+// tick.
 type batch struct {
 	frames  []source.Frame
 	numbers []uint64
@@ -49,7 +50,7 @@ type Spread struct {
 	order     order
 	free      chan *batch
 	batches   int            // made so far
-	owner     [1 << 16]uint8 // worker of a pair of addresses, plus one
+	owner     [1 << 16]uint8 // by hash of an address pair: the index of its worker plus one, or 0 if unassigned
 	layers    [packet.TunnelDepthMax + 2]packet.Packet
 	number    uint64
 	unordered bool          // see Unordered
