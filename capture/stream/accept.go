@@ -40,17 +40,17 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		}
 		Note(p, EventEstBeforeLastAck)
 	}
-	lost := s.isLikelyDropped(sender, receiver, p)
+	likelyLost := s.isLikelyDropped(sender, receiver, p)
 	// Hosts drop a segment that acknowledges bytes never sent. The capture may also just be late, so the bytes are kept
 	// until another copy replaces them.
-	dropped := lost || !s.Async && (ack > receiver.next || ack < 0)
-	doubt := int64(0)
+	dropped := likelyLost || !s.Async && (ack > receiver.next || ack < 0)
+	doubtRank := int64(0)
 	if dropped {
-		doubt = rankDoubtful
+		doubtRank = rankDoubtful
 	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
-		doubt = rankUnsure
+		doubtRank = rankUnsure
 	}
-	if t.Options.HasTimestamp && !lost && (off == sender.next || !sender.hasTS) {
+	if t.Options.HasTimestamp && !likelyLost && (off == sender.next || !sender.hasTS) {
 		if !dropped {
 			sender.hasTS, sender.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
 		} else if ack < 0 && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
@@ -58,7 +58,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 			sender.maybeTS = t.Options.TSVal
 		}
 	}
-	if !lost {
+	if !likelyLost {
 		sender.next = max(sender.next, off)
 		s.applyAck(sender, receiver, t, ack)
 	}
@@ -66,7 +66,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		sender.acked = max(sender.acked, min(off, sender.next))
 	}
 	if n > 0 {
-		a.store(s, sender, off, p, doubt)
+		a.store(s, sender, off, p, doubtRank)
 	}
 	if dropped {
 		return true
@@ -185,7 +185,7 @@ func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int6
 	receiver.hasLimit = true
 }
 
-func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubt int64) {
+func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubtRank int64) {
 	payload := p.Payload
 	end := off + int64(len(payload))
 	if end <= sender.next && off < sender.next {
@@ -207,7 +207,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		}
 		payload, off = payload[-off:], 0
 	}
-	if doubt != rankDoubtful {
+	if doubtRank != rankDoubtful {
 		sender.setUrgentPointer(off, p)
 	}
 	payload = a.stripUrgentBytes(sender, off, payload)
@@ -228,7 +228,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		}
 		payload = payload[:a.cfg.Depth-off]
 	}
-	result, differs := w.insert(off, payload, doubt, &a.cfg, &a.pool)
+	result, differs := w.insert(off, payload, doubtRank, &a.cfg, &a.pool)
 	if differs {
 		a.stats.Overlaps++
 		Note(p, EventOverlapDifferent)

@@ -31,24 +31,24 @@ const echoTicksMax = 1 << 20
 // hasInvalidEcho reports whether a reply to the SYN echoes a timestamp that the client has not sent. The client drops
 // such a reply, even a RST.
 func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
-	x := &s.side[packet.ToServer]
+	client := &s.side[packet.ToServer]
 	o := &t.Options
-	return o.HasTimestamp && o.TSEcr != 0 && (!x.hasTS || o.TSEcr-x.ts > echoTicksMax)
+	return o.HasTimestamp && o.TSEcr != 0 && (!client.hasTS || o.TSEcr-client.ts > echoTicksMax)
 }
 
 // handleRepeatedSyn handles a second SYN before the handshake is complete.
 func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Direction) bool {
-	x := &s.side[dir]
+	sender := &s.side[dir]
 	if dir == packet.ToClient {
-		if s.State == StateSynSent && !x.known { // simultaneous open
+		if s.State == StateSynSent && !sender.known { // simultaneous open
 			Note(p, EventSyn4WHS)
-			x.start(openingOf(p))
+			sender.start(openingOf(p))
 			return true
 		}
 		Note(p, EventSynToClient)
 		return false
 	}
-	if p.TCP.Seq == x.isn {
+	if p.TCP.Seq == sender.isn {
 		return true
 	}
 	Note(p, EventSynResendDiffSeq)
@@ -63,8 +63,8 @@ const synsMax = 8
 
 // selectSyn finds the SYN that a SYN/ACK acknowledges and makes it the session's. It reports whether there is one.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
-	x := &s.side[packet.ToServer]
-	if first := x.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
+	client := &s.side[packet.ToServer]
+	if first := client.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
 		return true
 	}
 	for i, o := range s.syns {
@@ -72,8 +72,8 @@ func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 			continue
 		}
 		a.dropSynPayload(s)
-		s.syns[i] = x.currentOpening()
-		x.start(o)
+		s.syns[i] = client.currentOpening()
+		client.start(o)
 		return true
 	}
 	return false
@@ -82,10 +82,10 @@ func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 // handleSynAck handles SYN/ACKs, the first and repeated ones.
 func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToServer {
-		if s.State == StateSynSent && x.known && y.known { // the fourth packet of a simultaneous open
-			return s.checkSimultaneousSynAck(p, x, y)
+		if s.State == StateSynSent && sender.known && receiver.known { // the fourth packet of a simultaneous open
+			return s.checkSimultaneousSynAck(p, sender, receiver)
 		}
 		if s.State == StateSynSent {
 			Note(p, EventSynAckWrongDir)
@@ -94,51 +94,51 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 		}
 		return false
 	}
-	before := y.isn + 1
+	previousFirstSeq := receiver.isn + 1
 	if !a.selectSyn(s, t) {
 		Note(p, EventSynAckWrongAck)
 		return false
 	}
-	first := y.isn + 1
-	if s.State == StateSynRecv && (x.isn != t.Seq || first != before) {
+	firstSeq := receiver.isn + 1
+	if s.State == StateSynRecv && (sender.isn != t.Seq || firstSeq != previousFirstSeq) {
 		Note(p, EventSynAckResendDiffSeq)
 		if len(s.altSynAcks) == 0 {
-			s.altSynAcks = append(s.altSynAcks, synAck{Opening: x.currentOpening(), ack: before})
+			s.altSynAcks = append(s.altSynAcks, synAck{Opening: sender.currentOpening(), ack: previousFirstSeq})
 		}
 		if len(s.altSynAcks) >= synsMax {
 			Note(p, EventSynAckFlood)
 			return false
 		}
-		s.altSynAcks = append(s.altSynAcks, synAck{Opening: openingOf(p), ack: first, window: t.Window})
+		s.altSynAcks = append(s.altSynAcks, synAck{Opening: openingOf(p), ack: firstSeq, window: t.Window})
 		return true
 	}
 	if s.State == StateSynRecv {
 		return true // a retransmission
 	}
 	s.State = StateSynRecv
-	if t.Ack == first && s.synData > 0 {
+	if t.Ack == firstSeq && s.synData > 0 {
 		Note(p, EventSynAckTFOIgnored)
 		a.dropSynPayload(s)
 	}
 	s.TFO = s.synData > 0
-	clientScale := y.wscale
-	x.start(openingOf(p))
+	clientScale := receiver.wscale
+	sender.start(openingOf(p))
 	s.scaled = t.Options.HasWScale && clientScale <= 14
 	if !t.Options.HasWScale {
-		x.wscale, y.wscale = 0, 0
+		sender.wscale, receiver.wscale = 0, 0
 	}
-	s.timestamps = x.hasTS && y.hasTS
-	y.acked = max(y.acked, y.offset(t.Ack))
-	y.setWindow(t.Ack, t.Window, 0) // windows of SYN segments are never scaled
+	s.timestamps = sender.hasTS && receiver.hasTS
+	receiver.acked = max(receiver.acked, receiver.offset(t.Ack))
+	receiver.setWindow(t.Ack, t.Window, 0) // windows of SYN segments are never scaled
 	return true
 }
 
 // checkSimultaneousSynAck checks the client's SYN/ACK of a simultaneous open.
-func (s *Session) checkSimultaneousSynAck(p *packet.Packet, x, y *side) bool {
+func (s *Session) checkSimultaneousSynAck(p *packet.Packet, client, server *side) bool {
 	switch {
-	case p.TCP.Ack != y.isn+1:
+	case p.TCP.Ack != server.isn+1:
 		Note(p, EventSynAck4WHSWrongAck)
-	case p.TCP.Seq != x.isn:
+	case p.TCP.Seq != client.isn:
 		Note(p, EventSynAck4WHSWrongSyn)
 	default:
 		return true
@@ -147,13 +147,13 @@ func (s *Session) checkSimultaneousSynAck(p *packet.Packet, x, y *side) bool {
 }
 
 // finishSimultaneousOpen ends a simultaneous open: the server's ACK of the client's SYN/ACK.
-func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, x, y *side, dir Direction) bool {
-	ack := y.offset(p.TCP.Ack)
+func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server, client *side, dir Direction) bool {
+	ack := client.offset(p.TCP.Ack)
 	switch {
-	case x.offset(p.TCP.Seq) != 0:
+	case server.offset(p.TCP.Seq) != 0:
 		Note(p, Event4WHSWrongSeq)
 		return false
-	case ack < 0 || ack > y.next:
+	case ack < 0 || ack > client.next:
 		Note(p, Event4WHSInvalidAck)
 		return false
 	}
@@ -164,49 +164,49 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, x, y *s
 // asyncStart handles data or an ACK while only the client's SYN is known.
 func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
-	if dir == packet.ToClient && x.known && y.known {
-		return a.finishSimultaneousOpen(s, p, x, y, dir)
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
+	if dir == packet.ToClient && sender.known && receiver.known {
+		return a.finishSimultaneousOpen(s, p, sender, receiver, dir)
 	}
 	if dir != packet.ToServer {
 		// The server acknowledges the client, so only its SYN/ACK was lost. If one-sided sessions are allowed, the
 		// client's packets start the session instead.
-		ack := y.offset(t.Ack)
-		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > y.next {
+		ack := receiver.offset(t.Ack)
+		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > receiver.next {
 			return false
 		}
 		s.State = StateEstablished
 		s.Async = true
 		s.guessed = true
 		s.seenDir = dir
-		s.scaled, x.wscale = true, 14
+		s.scaled, sender.wscale = true, 14
 		return a.handleData(s, p, dir)
 	}
-	off := x.offset(t.Seq)
-	first := off == 0 || off == s.synData
-	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !first || y.known) {
-		a.storeEarlyData(s, x, p)
+	off := sender.offset(t.Seq)
+	isFirstData := off == 0 || off == s.synData
+	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !isFirstData || receiver.known) {
+		a.storeEarlyData(s, sender, p)
 		return false
 	}
-	if !first {
+	if !isFirstData {
 		Note(p, EventAsyncWrongSeq)
 		return false
 	}
 	s.State, s.Async = StateEstablished, true
-	y.adopt(t.Ack - 1)
-	s.scaled = x.wscale > 0
+	receiver.adopt(t.Ack - 1)
+	s.scaled = sender.wscale > 0
 	if !a.cfg.AsyncOneway {
 		s.guessed, s.seenDir = true, dir
-		s.scaled, y.wscale = true, 14 // the server's scale is unknown; assume the largest in case it appears
+		s.scaled, receiver.wscale = true, 14 // the server's scale is unknown; assume the largest in case it appears
 	}
 	return a.handleData(s, p, dir)
 }
 
 // storeEarlyData stores data that was captured before the SYN/ACK. The server's acknowledgement will show whether it
 // was received.
-func (a *Assembler) storeEarlyData(s *Session, x *side, p *packet.Packet) {
-	if off := x.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
-		a.store(s, x, off, p, rankDoubtful)
+func (a *Assembler) storeEarlyData(s *Session, sender *side, p *packet.Packet) {
+	if off := sender.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
+		a.store(s, sender, off, p, rankDoubtful)
 		p.InStream = false // not yet part of any session
 	}
 }
@@ -214,15 +214,15 @@ func (a *Assembler) storeEarlyData(s *Session, x *side, p *packet.Packet) {
 // finishHandshake handles the packet after the SYN/ACK: the client's ACK or, if that was lost, the server's first data.
 func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient {
-		lost := x.offset(t.Seq) == 0 && (len(p.Payload) > 0 || y.offset(t.Ack) > max(y.acked, 0))
-		if s.Midstream || a.cfg.AsyncOneway || lost {
-			s.Async = s.Midstream || !y.hasLimit
+		ackLost := sender.offset(t.Seq) == 0 && (len(p.Payload) > 0 || receiver.offset(t.Ack) > max(receiver.acked, 0))
+		if s.Midstream || a.cfg.AsyncOneway || ackLost {
+			s.Async = s.Midstream || !receiver.hasLimit
 			s.State = StateEstablished
 			return a.handleData(s, p, dir)
 		}
-		if x.offset(t.Seq) < 0 { // keep-alive or repeated
+		if sender.offset(t.Seq) < 0 { // keep-alive or repeated
 			return true
 		}
 		Note(p, EventAckWrongDir)
@@ -232,13 +232,13 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 		a.selectSynAck(s, t)
 	}
 	if !s.Midstream {
-		seq := x.offset(t.Seq)
-		ack := y.offset(t.Ack)
-		if seq < 0 || seq > max(x.limit, x.next) {
+		seq := sender.offset(t.Seq)
+		ack := receiver.offset(t.Ack)
+		if seq < 0 || seq > max(sender.limit, sender.next) {
 			Note(p, EventWrongSeqWrongAck)
 			return false
 		}
-		if ack < 0 || ack > y.next {
+		if ack < 0 || ack > receiver.next {
 			Note(p, EventRightSeqWrongAck)
 			return false
 		}
@@ -254,7 +254,7 @@ func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 		if c.seq+1 != t.Ack || c.ack != t.Seq {
 			continue
 		}
-		if x := &s.side[packet.ToServer]; x.isn+1 != c.ack {
+		if client := &s.side[packet.ToServer]; client.isn+1 != c.ack {
 			a.selectSyn(s, &packet.TCPHeader{Ack: c.ack})
 		}
 		s.side[packet.ToClient].start(c.Opening)
@@ -264,18 +264,18 @@ func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 }
 
 func (s *Session) noteLateSyn(p *packet.Packet, dir Direction) {
-	x := &s.side[dir]
+	sender := &s.side[dir]
 	ack := p.TCP.Flags&packet.ACK != 0
 	switch {
 	case !ack && dir == packet.ToClient:
 		Note(p, EventEstSynToClient)
-	case !ack && p.TCP.Seq == x.isn:
+	case !ack && p.TCP.Seq == sender.isn:
 		Note(p, EventEstSynResend)
 	case !ack:
 		Note(p, EventEstSynResendDiffSeq)
 	case dir == packet.ToServer:
 		Note(p, EventEstSynAckToServer)
-	case p.TCP.Seq != x.isn:
+	case p.TCP.Seq != sender.isn:
 		Note(p, EventEstSynAckResendDiffSeq)
 	default:
 		Note(p, EventEstSynAckResend)

@@ -8,27 +8,27 @@ const hopsMax = 40
 
 // isLikelyDropped reports whether a packet from x has probably not reached y, or was dropped there, as in an insertion
 // attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
-func (s *Session) isLikelyDropped(x, y *side, p *packet.Packet) bool {
-	if x.ttl == 0 {
-		x.alwaysLooksLost = p.Lost() // for example, when the sending host offloads checksums
+func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool {
+	if sender.ttl == 0 {
+		sender.alwaysLooksLost = p.Lost() // for example, when the sending host offloads checksums
 	}
-	if !x.alwaysLooksLost && p.Lost() || p.TCP.Options.Signed && !s.signed {
+	if !sender.alwaysLooksLost && p.Lost() || p.TCP.Options.Signed && !s.signed {
 		return true
 	}
-	if p.TTL >= x.ttl {
-		x.ttl = p.TTL
+	if p.TTL >= sender.ttl {
+		sender.ttl = p.TTL
 		return false
 	}
-	return p.TTL <= y.hops() || packet.Dies(p.TTL, x.ttl)
+	return p.TTL <= receiver.hops() || packet.Dies(p.TTL, sender.ttl)
 }
 
 // hops estimates the number of routers between the tap and the side from its TTL. Hosts start with 64, 128 or 255.
 func (s *side) hops() uint8 {
-	for _, begin := range [...]uint8{64, 128, 255} {
-		if s.ttl > begin {
+	for _, initialTTL := range [...]uint8{64, 128, 255} {
+		if s.ttl > initialTTL {
 			continue
 		}
-		if n := begin - s.ttl; s.ttl > 0 && n <= hopsMax {
+		if n := initialTTL - s.ttl; s.ttl > 0 && n <= hopsMax {
 			return n
 		}
 		break

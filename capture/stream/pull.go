@@ -5,25 +5,25 @@ package stream
 // Ready returns the bytes of a direction that the parser has not consumed and may see: acknowledged ones, or all of
 // them once the session has ended. They stay valid until the session's next call.
 func (s *Session) Ready(dir Direction) []byte {
-	x := &s.side[dir]
-	to := s.visibleEnd(x)
-	if x.win.appOff || to <= x.win.app {
+	sender := &s.side[dir]
+	to := s.visibleEnd(sender)
+	if sender.win.appOff || to <= sender.win.app {
 		return nil
 	}
-	return x.win.slice(x.win.app, to)
+	return sender.win.slice(sender.win.app, to)
 }
 
 // visibleEnd returns the offset up to which bytes may be delivered.
-func (s *Session) visibleEnd(x *side) int64 {
-	to := x.win.end()
+func (s *Session) visibleEnd(sender *side) int64 {
+	to := sender.win.end()
 	if !s.flush {
-		to = min(x.streamOffset(x.acked), to)
+		to = min(sender.streamOffset(sender.acked), to)
 	}
-	if x.hasUrgent && x.streamOffset(x.urgentOffset) < to {
-		x.removeUrgentByte(to)
-		return s.visibleEnd(x)
+	if sender.hasUrgent && sender.streamOffset(sender.urgentOffset) < to {
+		sender.removeUrgentByte(to)
+		return s.visibleEnd(sender)
 	}
-	return max(to, x.win.base)
+	return max(to, sender.win.base)
 }
 
 // Position is the stream offset of the first byte Ready returns.
@@ -31,11 +31,11 @@ func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[d
 
 // Consume marks the first n bytes of Ready as consumed by the parser.
 func (a *Assembler) Consume(s *Session, dir Direction, n int) {
-	x := &s.side[dir]
-	x.win.app += int64(n)
-	x.win.delivered = max(x.win.delivered, s.visibleEnd(x))
-	x.win.dropDeliveredSpans()
-	x.win.trim(&a.cfg, &a.pool)
+	sender := &s.side[dir]
+	sender.win.app += int64(n)
+	sender.win.delivered = max(sender.win.delivered, s.visibleEnd(sender))
+	sender.win.dropDeliveredSpans()
+	sender.win.trim(&a.cfg, &a.pool)
 }
 
 // Hole returns the number of bytes missing after the data that Ready returned, once it is certain that they will not
@@ -43,55 +43,55 @@ func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 // are stored. An acknowledgement alone is not enough, because with a separate tap for each direction it is often
 // captured before the data.
 func (s *Session) Hole(dir Direction) int64 {
-	x := &s.side[dir]
-	end := x.win.end()
-	limit := min(x.acked, x.next)
-	if x.fin >= 0 {
-		limit = min(limit, x.fin)
+	sender := &s.side[dir]
+	end := sender.win.end()
+	limit := min(sender.acked, sender.next)
+	if sender.fin >= 0 {
+		limit = min(limit, sender.fin)
 	}
-	limit = x.streamOffset(limit)
-	if len(x.win.early) > 0 {
-		first := x.win.early[0].off
+	limit = sender.streamOffset(limit)
+	if len(sender.win.early) > 0 {
+		first := sender.win.early[0].off
 		if s.flush {
 			limit = first
 		} else {
 			limit = min(limit, first)
 		}
 	}
-	if x.win.appOff && x.win.rawOff {
+	if sender.win.appOff && sender.win.rawOff {
 		return 0
 	}
-	if x.depthReached {
-		limit = min(limit, x.depthAt)
+	if sender.depthReached {
+		limit = min(limit, sender.depthAt)
 	}
 	return max(0, limit-end)
 }
 
 // Skip skips a hole of n bytes and discards the unconsumed bytes before it. Raw must be called first.
 func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
-	x := &s.side[dir]
-	x.gaps += n
+	sender := &s.side[dir]
+	sender.gaps += n
 	a.stats.Gaps++
 	a.stats.GapBytes += uint64(n)
-	x.win.skip(n, &a.cfg, &a.pool)
-	x.next = max(x.next, x.win.end()+int64(len(x.urgent)))
+	sender.win.skip(n, &a.cfg, &a.pool)
+	sender.next = max(sender.next, sender.win.end()+int64(len(sender.urgent)))
 }
 
 // Pending returns the number of new bytes that Raw would deliver.
 func (s *Session) Pending(dir Direction) int {
-	x := &s.side[dir]
-	if x.win.rawOff {
+	sender := &s.side[dir]
+	if sender.win.rawOff {
 		return 0
 	}
-	return int(max(0, s.visibleEnd(x)-x.win.raw))
+	return int(max(0, s.visibleEnd(sender)-sender.win.raw))
 }
 
 // Raw fills c with the bytes not yet delivered, preceded by the look-back, and marks them as delivered. It returns
 // false if there is nothing new.
 func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
-	x := &s.side[dir]
-	w := &x.win
-	to := s.visibleEnd(x)
+	sender := &s.side[dir]
+	w := &sender.win
+	to := s.visibleEnd(sender)
 	if w.rawOff || to <= w.raw {
 		return false
 	}
@@ -100,7 +100,7 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 		Data: w.slice(from, to), New: int(to - w.raw), Offset: uint64(from), Start: from == 0 && !s.Midstream,
 		Gap: w.gap && from == w.raw && w.raw == w.base, End: s.Finished(dir) && to == w.end() && len(w.early) == 0,
 	}
-	x.started = true
+	sender.started = true
 	w.delivered = max(w.delivered, to)
 	// Suricata presents the data after a gap twice; do the same so that alert counts match
 	if c.Gap && !w.gapDeliveredOnce {
@@ -119,9 +119,9 @@ func (s *Session) Part(dir Direction) { s.side[dir].win.messageEnd = s.side[dir]
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
-	x := &s.side[dir]
-	x.win.dropDeliveredSpans()
-	x.win.trim(&a.cfg, &a.pool)
+	sender := &s.side[dir]
+	sender.win.dropDeliveredSpans()
+	sender.win.trim(&a.cfg, &a.pool)
 }
 
 // StopApp says that no parser wants this direction any more.

@@ -25,11 +25,11 @@ func (a *Assembler) PicksUp(s *Session, p *packet.Packet) bool {
 // reports whether it fits the session.
 func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	kind := t.Flags & (packet.SYN | packet.ACK | packet.RST)
 	switch {
 	case s.State == StateSynRecv && kind == packet.SYN && s.isMissingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
-		x.start(openingOf(p))
+		sender.start(openingOf(p))
 		s.negotiateOptions(t.Options.HasWScale && s.scaleOffered)
 		s.Midstream = false
 		a.stats.Midstream--
@@ -38,17 +38,17 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
 	case !s.Async || dir == s.seenDir:
-	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1:
+	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == sender.isn && t.Ack == receiver.isn+1:
 		// the SYN/ACK was only captured late
-		x.wscale = t.Options.WScale
-		x.hasTS = t.Options.HasTimestamp
-		x.ts = t.Options.TSVal
+		sender.wscale = t.Options.WScale
+		sender.hasTS = t.Options.HasTimestamp
+		sender.ts = t.Options.TSVal
 		s.negotiateOptions(t.Options.HasWScale)
 		s.Async = false
 		return true, true
 	case kind == packet.ACK:
 		s.Async = false
-		x.limit = max(x.limit, x.acked+unseenWindow)
+		sender.limit = max(sender.limit, sender.acked+unseenWindow)
 	}
 	return false, false
 }
@@ -77,16 +77,16 @@ func (s *Session) isMissingSyn(p *packet.Packet, dir Direction) bool {
 // refutesGuess reports whether a SYN or SYN/ACK proves the guess wrong, so that a fake packet sent ahead of a handshake
 // cannot hide the real session.
 func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) {
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case !s.Async && s.State != StateSynRecv:
 		return Opening{}, false
 	case p.TCP.Flags&packet.ACK == 0 && s.Midstream:
 		return Opening{}, !s.isMissingSyn(p, dir)
 	case p.TCP.Flags&packet.ACK == 0: // only the client is seen, and it uses its port again
-		return Opening{}, x.fin >= 0 && p.TCP.Seq != x.isn
+		return Opening{}, sender.fin >= 0 && p.TCP.Seq != sender.isn
 	case s.Midstream:
-		return Opening{}, p.TCP.Seq != x.isn
+		return Opening{}, p.TCP.Seq != sender.isn
 	}
-	return y.currentOpening(), dir == packet.ToClient && p.TCP.Ack == y.isn+1 && p.TCP.Seq != x.isn
+	return receiver.currentOpening(), dir == packet.ToClient && p.TCP.Ack == receiver.isn+1 && p.TCP.Seq != sender.isn
 }

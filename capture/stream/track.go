@@ -19,11 +19,11 @@ func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
 }
 
 func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
-	f := p.TCP.Flags
-	if f&packet.ACK == 0 && p.TCP.Ack != 0 {
+	flags := p.TCP.Flags
+	if flags&packet.ACK == 0 && p.TCP.Ack != 0 {
 		Note(p, EventPacketBrokenAck)
 	}
-	if f&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
+	if flags&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
 		Note(p, EventFinSyn)
 	}
 	if s.guessed {
@@ -37,20 +37,20 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	case StateSynSent, StateSynRecv:
 		return a.handshake(s, p, dir)
 	case StateClosed:
-		if f&packet.SYN != 0 && !s.Reset { // a refused client may retry, so only note it after an orderly close
+		if flags&packet.SYN != 0 && !s.Reset { // a refused client may retry, so only note it after an orderly close
 			Note(p, EventShutdownSynResend)
 		}
-		if s.Reset && f&packet.RST == 0 && f&(packet.SYN|packet.ACK) != packet.SYN {
+		if s.Reset && flags&packet.RST == 0 && flags&(packet.SYN|packet.ACK) != packet.SYN {
 			return a.resumeAfterReset(s, p, dir)
 		}
-		return f&packet.SYN == 0 && a.handleLateAck(s, p, dir)
+		return flags&packet.SYN == 0 && a.handleLateAck(s, p, dir)
 	}
 	switch {
-	case f&packet.RST != 0:
+	case flags&packet.RST != 0:
 		return a.handleReset(s, p, dir)
-	case f&packet.SYN != 0:
+	case flags&packet.SYN != 0:
 		s.noteLateSyn(p, dir)
-		if f&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
+		if flags&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
 			!s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
 			s.pendingSyn = openingOf(p)
 		}
@@ -68,21 +68,21 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 		}
 	}
 	ended := s.State >= StateTimeWait
-	x := &s.side[packet.ToServer]
-	y := &s.side[packet.ToClient]
+	client := &s.side[packet.ToServer]
+	server := &s.side[packet.ToClient]
 	switch f := p.TCP.Flags; {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
 	case f&packet.ACK != 0: // the server answers a SYN that was ignored, and this is no repeat of its old SYN/ACK
 		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 &&
-			p.TCP.Seq != y.isn
+			p.TCP.Seq != server.isn
 	case dir == packet.ToClient:
 		return Opening{}, ended
 	}
 	// A SYN with the same sequence number is a retransmission, unless the session was established and has ended since.
 	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished ||
 		!s.Reset && s.State != StateCloseWait && s.State != StateClosing
-	return Opening{}, ended && (p.TCP.Seq != x.isn || wasEstablished)
+	return Opening{}, ended && (p.TCP.Seq != client.isn || wasEstablished)
 }
 
 // Open begins a session with a SYN, which may have been seen before.
@@ -98,7 +98,7 @@ func (a *Assembler) Open(s *Session, o Opening) {
 // open handles the first packet of a session.
 func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case a.PicksUp(s, p):
 		s.guessed = true
@@ -112,7 +112,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		return false
 	case t.Flags&(packet.SYN|packet.ACK) == packet.SYN:
 		a.Open(s, openingOf(p))
-		a.storeSynPayload(s, x, p)
+		a.storeSynPayload(s, sender, p)
 		return true
 	case t.Flags&packet.SYN != 0: // SYN/ACK without its SYN
 		if !a.cfg.Midstream && !a.cfg.AsyncOneway {
@@ -127,12 +127,12 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		a.stats.Midstream++
 		s.timestamps = t.Options.HasTimestamp
 		s.signed = t.Options.Signed
-		x.start(openingOf(p))
-		y.adopt(t.Ack - 1)
-		y.setWindow(t.Ack, t.Window, 0)
+		sender.start(openingOf(p))
+		receiver.adopt(t.Ack - 1)
+		receiver.setWindow(t.Ack, t.Window, 0)
 		// The client's scale is unknown: the largest one, so that none of its windows looks too small.
 		s.scaled = true
-		y.wscale = 14
+		receiver.wscale = 14
 		return true
 	case t.Flags&packet.ACK == 0 || !a.cfg.Midstream:
 		return false
@@ -140,12 +140,12 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	s.State = StateEstablished
 	s.Midstream = true
 	a.stats.Midstream++
-	x.adopt(t.Seq - 1)
-	y.adopt(t.Ack - 1)
+	sender.adopt(t.Seq - 1)
+	receiver.adopt(t.Ack - 1)
 	s.scaled = true
 	s.timestamps = t.Options.HasTimestamp
 	s.signed = t.Options.Signed
-	x.wscale, y.wscale = 14, 14
+	sender.wscale, receiver.wscale = 14, 14
 	return a.handleData(s, p, dir)
 }
 
@@ -170,18 +170,18 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 }
 
 // storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
-func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
+func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) {
 	s.synData = 0
-	x.win.base = 0
-	x.win.app = 0
-	x.win.raw = 0
-	x.win.delivered = 0
+	client.win.base = 0
+	client.win.app = 0
+	client.win.raw = 0
+	client.win.delivered = 0
 	if len(p.Payload) == 0 {
 		return
 	}
-	if what, _ := x.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); what == stored {
+	if result, _ := client.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); result == stored {
 		s.synData = int64(len(p.Payload))
-		x.next = s.synData
+		client.next = s.synData
 		// without Fast Open, SYN data is inspected as a packet, since servers seldom accept it
 		p.InStream = p.TCP.Options.FastOpen
 	}
@@ -189,50 +189,50 @@ func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
 
 // dropSynPayload forgets data of the SYN that the server did not take.
 func (a *Assembler) dropSynPayload(s *Session) {
-	x := &s.side[packet.ToServer]
+	client := &s.side[packet.ToServer]
 	if s.synData == 0 {
 		return
 	}
-	w := &x.win
+	w := &client.win
 	a.pool.put(w.data)
 	w.data = nil
 	w.head = 0
 	w.base = 0
 	w.suspect = w.suspect[:0]
-	x.next, s.synData = 0, 0
+	client.next, s.synData = 0, 0
 }
 
 // isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293
 // 3.10.7.3). Afterwards its sequence number must be exactly the next one, or hosts send a challenge ACK instead of
 // closing (RFC 5961 3).
-func (s *Session) isResetValid(x, y *side, t *packet.TCPHeader) bool {
-	if !x.known {
-		off := y.offset(t.Ack)
-		return t.Flags&packet.ACK != 0 && off >= 0 && off <= y.next
+func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool {
+	if !sender.known {
+		off := receiver.offset(t.Ack)
+		return t.Flags&packet.ACK != 0 && off >= 0 && off <= receiver.next
 	}
 	if s.Async {
 		return true
 	}
-	off := x.offset(t.Seq)
+	off := sender.offset(t.Seq)
 	if t.Seq == 0 && t.Flags&packet.ACK != 0 { // some hosts answer like this; the ACK proves that they know the session
-		ack := y.offset(t.Ack)
-		return ack >= min(y.acked, y.next) && ack <= y.next
+		ack := receiver.offset(t.Ack)
+		return ack >= min(receiver.acked, receiver.next) && ack <= receiver.next
 	}
-	return off == x.next || off == min(x.acked, x.next) || off == x.fin+1 && x.fin >= 0
+	return off == sender.next || off == min(sender.acked, sender.next) || off == sender.fin+1 && sender.fin >= 0
 }
 
 func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) bool {
-	x, y := &s.side[dir], &s.side[dir.Other()]
-	if !s.isResetValid(x, y, &p.TCP) {
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
+	if !s.isResetValid(sender, receiver, &p.TCP) {
 		Note(p, EventRSTInvalid)
 		return false
 	}
-	if s.isLikelyDropped(x, y, p) {
+	if s.isLikelyDropped(sender, receiver, p) {
 		Note(p, EventRSTInject)
 		return false
 	}
-	if p.TCP.Flags&packet.ACK != 0 && y.known {
-		y.acked = max(y.acked, min(y.offset(p.TCP.Ack), y.next))
+	if p.TCP.Flags&packet.ACK != 0 && receiver.known {
+		receiver.acked = max(receiver.acked, min(receiver.offset(p.TCP.Ack), receiver.next))
 	}
 	s.stateBeforeReset = s.State
 	s.resetBy = dir
@@ -263,10 +263,10 @@ func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction
 
 // handleLateAck handles ACKs that come after the session has closed.
 func (a *Assembler) handleLateAck(s *Session, p *packet.Packet, dir Direction) bool {
-	y := &s.side[dir.Other()]
-	if p.TCP.Flags&packet.ACK != 0 && y.known {
-		if ack := y.offset(p.TCP.Ack); ack > y.acked && ack <= y.next+1 {
-			y.acked = ack
+	receiver := &s.side[dir.Other()]
+	if p.TCP.Flags&packet.ACK != 0 && receiver.known {
+		if ack := receiver.offset(p.TCP.Ack); ack > receiver.acked && ack <= receiver.next+1 {
+			receiver.acked = ack
 		}
 	}
 	return len(p.Payload) == 0

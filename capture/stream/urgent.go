@@ -47,13 +47,13 @@ func (s *side) removeUrgentByte(to int64) {
 }
 
 // stripUrgentBytes returns a segment without the urgent bytes that have already been removed from the stream.
-func (a *Assembler) stripUrgentBytes(x *side, off int64, b []byte) []byte {
-	first, _ := slices.BinarySearch(x.urgent, off)
-	if first == len(x.urgent) || x.urgent[first] >= off+int64(len(b)) {
+func (a *Assembler) stripUrgentBytes(sender *side, off int64, b []byte) []byte {
+	first, _ := slices.BinarySearch(sender.urgent, off)
+	if first == len(sender.urgent) || sender.urgent[first] >= off+int64(len(b)) {
 		return b
 	}
 	a.scratch = a.scratch[:0]
-	for _, at := range x.urgent[first:] {
+	for _, at := range sender.urgent[first:] {
 		if at >= off+int64(len(b)) {
 			break
 		}

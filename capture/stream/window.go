@@ -87,8 +87,8 @@ const (
 
 // insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubt is
 // rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
-func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (result insertResult, differs bool) {
-	rank := max(off, doubt)
+func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool) (result insertResult, differs bool) {
+	rank := max(off, doubtRank)
 	if off < w.base {
 		cut := w.base - off
 		if cut >= int64(len(p)) {
