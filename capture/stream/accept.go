@@ -50,6 +50,8 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
 		doubtRank = rankUnsure
 	}
+	// Record the timestamp of an in-order segment. If its acknowledgement is too old, only some hosts would record it,
+	// so it goes into maybeTS.
 	if t.Options.HasTimestamp && !likelyLost && (off == sender.next || !sender.hasTS) {
 		if !dropped {
 			sender.hasTS, sender.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
@@ -185,6 +187,8 @@ func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int6
 	receiver.hasLimit = true
 }
 
+// store adds p's payload to the sender's stream at sequence offset off, up to the depth limit. doubtRank is zero, or
+// rankUnsure or rankDoubtful if the receiver may have dropped the segment, so that another copy can replace it.
 func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubtRank int64) {
 	payload := p.Payload
 	end := off + int64(len(payload))

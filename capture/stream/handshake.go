@@ -2,6 +2,7 @@ package stream
 
 import "fengsui/capture/packet"
 
+// handshake handles a packet before the session is established, and reports whether the packet fits it.
 func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	switch {
@@ -123,6 +124,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	s.TFO = s.synData > 0
 	clientScale := receiver.wscale
 	sender.start(openingOf(p))
+	// 14 is the largest valid window scale (RFC 7323).
 	s.scaled = t.Options.HasWScale && clientScale <= 14
 	if !t.Options.HasWScale {
 		sender.wscale, receiver.wscale = 0, 0
@@ -184,6 +186,7 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	}
 	off := sender.offset(t.Seq)
 	isFirstData := off == 0 || off == s.synData
+	// The client sends although no SYN/ACK was seen. Unless this starts a one-sided session, only keep the data.
 	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !isFirstData || receiver.known) {
 		a.storeEarlyData(s, sender, p)
 		return false
@@ -263,6 +266,7 @@ func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 	s.altSynAcks = s.altSynAcks[:0]
 }
 
+// noteLateSyn records the event for a SYN or SYN/ACK that arrives after the handshake.
 func (s *Session) noteLateSyn(p *packet.Packet, dir Direction) {
 	sender := &s.side[dir]
 	ack := p.TCP.Flags&packet.ACK != 0

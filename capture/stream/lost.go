@@ -6,8 +6,8 @@ import "fengsui/capture/packet"
 // initial TTL.
 const hopsMax = 40
 
-// isLikelyDropped reports whether a packet from x has probably not reached y, or was dropped there, as in an insertion
-// attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
+// isLikelyDropped reports whether a packet from sender has probably not reached receiver, or was dropped there, as in
+// an insertion attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
 func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool {
 	if sender.ttl == 0 {
 		sender.alwaysLooksLost = p.Lost() // for example, when the sending host offloads checksums
@@ -19,6 +19,7 @@ func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool
 		sender.ttl = p.TTL
 		return false
 	}
+	// The TTL is lower than the sender's usual one, and may run out before the receiver.
 	return p.TTL <= receiver.hops() || packet.Dies(p.TTL, sender.ttl)
 }
 

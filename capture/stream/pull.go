@@ -1,6 +1,7 @@
 package stream
 
-// Pull results for the parser.
+// The protocol parser (Ready, Consume) and pattern matching (Raw) read each direction's bytes independently. The
+// methods below serve both.
 
 // Ready returns the bytes of a direction that the parser has not consumed and may see: acknowledged ones, or all of
 // them once the session has ended. They stay valid until the session's next call.
@@ -124,14 +125,14 @@ func (a *Assembler) Trim(s *Session, dir Direction) {
 	sender.win.trim(&a.cfg, &a.pool)
 }
 
-// StopApp says that no parser wants this direction any more.
+// StopApp records that no parser needs this direction any more.
 func (a *Assembler) StopApp(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.appOff = true
 	a.releaseUnneeded(w)
 }
 
-// StopRaw says that pattern matching does not want this direction any more.
+// StopRaw records that pattern matching no longer needs this direction.
 func (a *Assembler) StopRaw(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.rawOff = true

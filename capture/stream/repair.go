@@ -37,6 +37,7 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 	case s.State == StateSynRecv && kind == packet.ACK && dir == packet.ToClient:
 		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
+	// Nothing changes. The remaining cases handle the first packet from the side that was not seen.
 	case !s.Async || dir == s.seenDir:
 	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == sender.isn && t.Ack == receiver.isn+1:
 		// the SYN/ACK was only captured late

@@ -66,7 +66,8 @@ type side struct {
 	hasTS           bool
 	ts              uint32
 	hasMaybeTS      bool // maybeTS is set
-	// from a packet whose acknowledgement is too old; some hosts take its timestamp before dropping it
+	// maybeTS is the timestamp of a packet whose acknowledgement is too old. Some hosts record it before dropping the
+	// packet.
 	maybeTS      uint32
 	fin          int64   // offset of its FIN, -1 when none was seen
 	depthReached bool    // the depth limit was reached
@@ -246,6 +247,7 @@ func (a *Assembler) Release(s *Session) {
 	if len(a.free) >= maxFreeSessions {
 		return
 	}
+	// Reset the session for reuse, but keep the capacity of its slices.
 	var keep [2]window
 	var urgent [2][]int64
 	for i := range keep {

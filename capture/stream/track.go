@@ -67,6 +67,7 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 			return o, true
 		}
 	}
+	// The states from StateTimeWait on are those in which the client has sent a FIN, or the session is closed.
 	ended := s.State >= StateTimeWait
 	client := &s.side[packet.ToServer]
 	server := &s.side[packet.ToClient]
@@ -163,7 +164,7 @@ func (s *side) start(o Opening) {
 // adopt sets the initial sequence number of a side that was picked up in mid-stream.
 func (s *side) adopt(isn uint32) { s.isn, s.known = isn, true }
 
-// setWindow notes how far the other side lets x send.
+// setWindow records how far the other side allows s to send.
 func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 	s.limit = max(s.limit, s.offset(ack)+int64(window)<<scale)
 	s.hasLimit = true

@@ -85,8 +85,8 @@ const (
 	tooManySegments
 )
 
-// insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubt is
-// rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
+// insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubtRank
+// is rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
 func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool) (result insertResult, differs bool) {
 	rank := max(off, doubtRank)
 	if off < w.base {
@@ -275,6 +275,7 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (ins
 			kept = append(kept, s)
 			continue
 		}
+		// The new segment wins. Keep only the parts of s before and after it.
 		if s.off < from && ok {
 			kept, ok = w.appendCopy(kept, segment{off: s.off, rank: s.rank, data: s.data[:from-s.off]}, b)
 		}
