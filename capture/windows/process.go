@@ -26,8 +26,8 @@ var serviceAccounts = map[string]string{
 	"S-1-5-20": `NT AUTHORITY\NETWORK SERVICE`,
 }
 
-// Complete is called when all of an event is read. It gives Security event 4688 the fields that Sysmon has for a new
-// process, which rules ask for.
+// Complete is called once all of an event has been read. For Security event 4688 (process creation), it adds the fields
+// that Sysmon has for a new process, which rules expect.
 func Complete(e *event.Event) {
 	text := func(name event.Name) string {
 		if f := e.Find(name); f != nil {

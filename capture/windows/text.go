@@ -31,6 +31,8 @@ func Text(e *event.Event, id uint64, provider, text string) {
 	}
 	role := "Subject"
 	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), known, id) {
+		// In labelList, "-" marks a label without a value, "=" a heading that sets the role of the next account, and
+		// "+" a part of that account.
 		switch v.name[0] {
 		case '-':
 			continue
@@ -56,7 +58,9 @@ func Text(e *event.Event, id uint64, provider, text string) {
 	}
 }
 
-// nameFor corrects the names that differ by event.
+// nameFor returns the XML name that a value has in the event with this ID, where it differs from the usual one. IDs
+// 5150 to 5159 belong to the Windows Filtering Platform, 4634 and 4647 are logoffs, 4720 to 4799 are mostly account
+// management, 4776 is a credential validation, and 7045 a service installation.
 func nameFor(id uint64, name string) string {
 	filtering := id >= 5150 && id <= 5159
 	switch {
@@ -86,7 +90,7 @@ func nameFor(id uint64, name string) string {
 func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
 	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" &&
 		!strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
-		text = text[:i] // Snare's counter
+		text = text[:i] // remove the counter that the Snare agent appends
 	}
 	var list []labelledValue
 	from := 0 // of the last value
@@ -103,7 +107,7 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 		}
 		list = append(list, labelledValue{name: name})
 		from = at + len(string(r))
-		// labels within these are text
+		// These values are free text, so stop looking for labels.
 		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax {
 			break
 		}
@@ -111,6 +115,7 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 	if n := len(list); n > 0 {
 		rest := text[from:]
 		end := -1
+		// Cut off the explanation that Windows appends to event 4688.
 		for _, note := range []string{
 			"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示",
 		} {
