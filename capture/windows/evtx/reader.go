@@ -28,7 +28,8 @@ var (
 // Is reports whether head, the first eight bytes of a file, is the EVTX signature.
 func Is(head []byte) bool { return bytes.HasPrefix(head, fileMagic) }
 
-// Read calls do for each record; e is good until do returns. It returns how many chunks and records could not be read.
+// Read calls do for each record, with the record in e, which is valid until do returns. It returns how many chunks and
+// records could not be read.
 func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 	head := make([]byte, headerSize)
 	if _, err := io.ReadFull(in, head); err != nil || !Is(head) {
