@@ -68,10 +68,10 @@ func countMarks(text []byte) (n int) {
 
 // level is a list or mapping that is open.
 type level struct {
-	bracket bool
-	indent  int // twice the column, plus one for a list, which may share the column of its key
-	path    int
-	keys    int
+	bracket   bool
+	indent    int // twice the column, plus one for a list, which may share the column of its key
+	pathBytes int
+	keys      int
 }
 
 // checkLimits follows the nesting of tokens and enforces the limits. It leaves syntax checking to the parser.
@@ -87,10 +87,10 @@ func checkLimits(tokens token.Tokens) *Error {
 		case token.SequenceEntryType:
 			next.indent = 2*t.Position.Column + 1
 		case token.MappingKeyType:
-			next = level{indent: 2 * t.Position.Column, path: len(tokens[min(i+1, len(tokens)-1)].Value), keys: 1}
+			next = level{indent: 2 * t.Position.Column, pathBytes: len(tokens[min(i+1, len(tokens)-1)].Value), keys: 1}
 		case token.MappingValueType:
 			start = keyStart(tokens, i)
-			next = level{indent: 2 * tokens[start].Position.Column, path: len(tokens[max(i-1, 0)].Value), keys: 1}
+			next = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(tokens[max(i-1, 0)].Value), keys: 1}
 		case token.CollectEntryType, token.SequenceEndType, token.MappingEndType:
 			for brackets > 0 && !open[len(open)-1].bracket {
 				open = open[:len(open)-1]
@@ -114,11 +114,11 @@ func checkLimits(tokens token.Tokens) *Error {
 				next.keys += last.keys
 			}
 		}
-		next.path += open[len(open)-1].path
+		next.pathBytes += open[len(open)-1].pathBytes
 		switch {
 		case len(open) > depthMax:
 			return errorAt(t, "lists and mappings are nested deeper than %d", depthMax)
-		case next.path > pathMax:
+		case next.pathBytes > pathMax:
 			return errorAt(tokens[start], "the keys that lead here are longer than %d bytes together", pathMax)
 		case next.keys > keysMax:
 			return errorAt(tokens[start], "a mapping has more than %d keys; split it, or write it in braces", keysMax)
