@@ -106,6 +106,7 @@ func checkLimits(tokens token.Tokens) *Error {
 		default:
 			continue
 		}
+		// Close the levels that are indented at least as far as the next one. A sibling carries its key count over.
 		for ; brackets == 0 && len(open) > 1 && open[len(open)-1].indent >= next.indent; open = open[:len(open)-1] {
 			if lacksValue(tokens[:start], next) {
 				return errorAt(tokens[start-1], "a dash, tag or anchor has no value")
