@@ -48,13 +48,13 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 // Passed reports whether each neighbour has committed all acts in list that concern it.
 func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	for _, peer := range neighbours {
-		taken, err := l.position(prefixAcked + peer.String())
+		acked, err := l.position(prefixAcked + peer.String())
 		if err != nil {
 			return false, err
 		}
 		s := l.session(nil, peer)
 		for _, a := range list {
-			if a.Place > taken.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
+			if a.Place > acked.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
 				return false, nil
 			}
 		}

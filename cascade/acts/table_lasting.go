@@ -89,22 +89,22 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 // isFull reports whether a quota that applies to the command is exceeded. Acts that a neighbour only relays count
 // against the larger limit, so a flooding county is blocked at its city, and the city's link stays usable.
 func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
-	over := func(share string, shares uint64) bool {
+	exceeds := func(sharePrefix string, shares uint64) bool {
 		var sum uint64
-		for _, v := range scanPrefix(b, []byte(prefixShare+share)) {
+		for _, v := range scanPrefix(b, []byte(prefixShare+sharePrefix)) {
 			sum += decodeUint64(v)
 		}
 		return sum > shares*t.shareBytes
 	}
 	via := c.GetVia() + "\x00"
 	if !own {
-		return over(fmt.Sprintf("%s%.6s", via, via), peerShares) || over(via, relayedShares)
+		return exceeds(fmt.Sprintf("%s%.6s", via, via), peerShares) || exceeds(via, relayedShares)
 	}
 	return slices.ContainsFunc(c.GetActs(), func(s *wire.StoredAct) bool {
 		if quotaOwner(c, s) == Local {
-			return over(Local, localShares)
+			return exceeds(Local, localShares)
 		}
-		return over(via, 1)
+		return exceeds(via, 1)
 	})
 }
 

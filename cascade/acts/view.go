@@ -136,9 +136,9 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		// the act there may have been released
-		if taken := getPosition(b,
-			prefixAcked+peer.String()); taken != nil && bytes.Equal(taken.GetHead(), held.GetHead()) {
-			after = taken.GetSeq()
+		if acked := getPosition(b,
+			prefixAcked+peer.String()); acked != nil && bytes.Equal(acked.GetHead(), held.GetHead()) {
+			after = acked.GetSeq()
 			return nil
 		}
 		s, err := decodeAct(b.Get(logKey(held.GetSeq())))
