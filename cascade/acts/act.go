@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Case identifies the subject of acts. It is stored unencrypted in ledgers and in the audit trail.
+// Case identifies the subject of acts. Home is the site that the case belongs to. A Case is stored unencrypted in
+// ledgers and in the audit trail.
 type Case struct {
 	Topic string
 	Home  identity.Site
@@ -29,8 +30,10 @@ type Act struct {
 
 	Unsigned bool // received without its origin's signature
 
+	// order is the primary sort key within a case (see compareActs).
 	order int64
-	via   identity.Site
+	// via is the site that the act was received from. Only Follow sets it.
+	via identity.Site
 }
 
 // storageKey returns the fields that locate the act: its case and its origin.
@@ -59,7 +62,8 @@ func compareActs(a, b Act) int {
 		a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
 }
 
-// digest hashes all fields of a decrypted act except its mark and its proof.
+// digest hashes all fields of a decrypted act except its mark (a keyed digest by which the origin recognizes its own
+// acts) and its proof (the origin's signature).
 func digest(a *wire.Act) []byte {
 	b := append(caseKey(caseOf(a)), a.GetOrigin()+"\x00"...)
 	for _, n := range []int64{a.GetAt(), a.GetOrder(), a.GetExpires()} {

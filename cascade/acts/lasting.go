@@ -12,8 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These topic prefixes set how far the acts of a lasting log are replicated. Acts of other topics are stored at their
-// home site and the sites above it.
+// These topic prefixes set how far the acts of a lasting log (one whose acts never expire) are replicated. Acts of
+// other topics are stored at their home site and the sites above it.
 const (
 	Local = "local." // acts never leave their origin
 	Down  = "down."  // acts also go to every site below their home
@@ -22,6 +22,7 @@ const (
 // ErrQuotaExceeded means that this site has used up its quota in a lasting log. Nothing was written.
 var ErrQuotaExceeded = errors.New("the ledger holds as much of open cases as it may: close what is done")
 
+// hasScope reports whether this is a lasting log and the act's topic has the given prefix, Local or Down.
 func (l *Log) hasScope(a *wire.Act, prefix string) bool {
 	return l.Lasting && strings.HasPrefix(a.GetTopic(), prefix)
 }
@@ -54,6 +55,7 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 		}
 		s := l.session(nil, peer)
 		for _, a := range list {
+			// The peer lacks an act that lies after its acknowledged position, unless the act came from that peer.
 			if a.Place > acked.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
 				return false, nil
 			}

@@ -33,7 +33,7 @@ type Log struct {
 	Sealer *gmcrypto.Sealer
 	Logger *slog.Logger
 
-	Lasting    bool            // true if Ledger is a LastingTable
+	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
 	Signatures *attest.Service // nil: nothing is signed or verified
 
 	endings wire.Endings
@@ -47,7 +47,7 @@ type Draft struct {
 	Body    []byte
 	Expires time.Time // ignored in a lasting log
 
-	Unjudged bool // append even if the case has changed since Seen was read
+	Unjudged bool // skips the optimistic locking check: append even if the case has changed since Seen was read
 }
 
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
@@ -70,6 +70,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 			Expires: d.Expires.UnixNano(),
 			Body:    d.Body,
 		}
+		// Sort the act after every act that it is based on, regardless of clocks. The min prevents overflow.
 		for _, seen := range d.Seen {
 			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
 		}
@@ -111,6 +112,8 @@ func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 	return expiring
 }
 
+// propose commits a command to the ledger. Refusals and invalid commands are returned unchanged; any other failure is
+// reported as wire.CodeUnavailable.
 func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	_, err := ledger.ProposeEncoded(ctx, l.Ledger, kind, proto.Marshal, c)
 	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused &&
@@ -121,6 +124,7 @@ func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	return err
 }
 
+// computeMark returns the act's mark, a keyed digest by which this site later recognizes the act as its own.
 func (l *Log) computeMark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
 
 func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id...) }

@@ -46,7 +46,7 @@ type session struct {
 	upward    bool               // the peer is the parent
 	ackedHead []byte             // digest of the last acknowledged position in the peer's log
 	topology  *topology.Document // the session ends when the topology changes
-	scope     []byte             // the lower site's scope in the topology, plus the signature exceptions
+	scope     []byte             // describes the routes of the lower site and the sites exempt from signing; see maskPosition
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
@@ -63,6 +63,7 @@ func helloFrame(held *wire.LogPlace) *wire.ActsFrame {
 	return &wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: wire.Version, Held: held}}}
 }
 
+// exchange runs one session: after the handshake, it sends and receives acts concurrently until either direction ends.
 func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) error {
 	ctx, unbind := l.Tree.Bind(ctx)
 	defer unbind()
@@ -212,16 +213,20 @@ func (s *session) isTrusted(a *wire.Act) bool {
 	origin := identity.Site(a.GetOrigin())
 	home := identity.Site(a.GetHome())
 	switch {
+	// A site can act only on cases whose data passes, or once passed, through it. Local acts are never accepted.
 	case !s.topology.Carried(origin, home), s.hasScope(a, Local):
 		return false
 	case s.upward:
 		return s.belongsAt(a, s.Site)
+	// A child may return this site's own acts, for example after this site was restored from a backup.
 	case origin == s.Site:
 		return s.hasOwnMark(a)
 	}
 	return s.topology.Carries(s.peer, origin) && s.topology.Carries(s.peer, home)
 }
 
+// receive commits each page of acts that the peer sends, leaving out untrusted and unverifiable acts. In a lasting log,
+// a repeated hello is an acknowledgement.
 func (s *session) receive(ctx context.Context) error {
 	for warned := false; ; {
 		var f wire.ActsFrame

@@ -25,7 +25,7 @@ func itemOf(a *wire.Act) attest.Item {
 	}
 }
 
-// hasOwnMark reports whether a decrypted act carries this site's mark.
+// hasOwnMark reports whether a decrypted act carries this site's mark, a keyed digest that only this site can compute.
 func (l *Log) hasOwnMark(a *wire.Act) bool {
 	return a.GetOrigin() == l.Site.String() && subtle.ConstantTimeCompare(a.GetMark(), l.computeMark(a)) == 1
 }
@@ -79,6 +79,7 @@ func (s *session) verify(
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site cannot verify now: %w", err)
 	}
 	for _, a := range list {
+		// items has one result for each act without this site's mark, in the order of list.
 		var it attest.Item
 		if !s.hasOwnMark(a) {
 			it, items = items[0], items[1:]

@@ -40,7 +40,9 @@ const (
 	codeQuotaExceeded
 )
 
-// Key layout of the bucket. Strings in keys end with a zero byte, and numbers are 8 bytes, big-endian.
+// Key layout of the bucket. Strings in keys end with a zero byte, and numbers are 8 bytes, big-endian. A seq is a
+// sequence number in a log, and a head is the digest of the log up to that number. A share is a quota key (see
+// shareOf), and via is the site that acts were received from.
 const (
 	prefixLog    = "l" // seq → StoredAct
 	prefixCase   = "c" // topic, home, key, origin, id → seq
@@ -79,6 +81,7 @@ func actKey(s *wire.StoredAct) []byte { return append(originKey(s.GetAct()), s.G
 // shareOf returns the quota key that an act is charged to: the site it came from, and its origin truncated to county
 // level. A county therefore gains no quota by inventing sites below itself.
 func shareOf(s *wire.StoredAct) string {
+	// The first six digits of a site code identify the county.
 	return fmt.Sprintf("%s\x00%.6s", s.GetVia(), s.GetAct().GetOrigin())
 }
 
@@ -194,6 +197,7 @@ func checkUnchanged(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
 	return nil
 }
 
+// putAct appends an act to the log, indexes it by case and by expiry, and charges its size to its share.
 func putAct(b *bbolt.Bucket, s *wire.StoredAct) error {
 	end := getPosition(b, keyEnd)
 	seq, head := end.GetSeq()+1, gmcrypto.SM3(end.GetHead(), s.GetId())
@@ -210,6 +214,7 @@ func putAct(b *bbolt.Bucket, s *wire.StoredAct) error {
 
 func deleteExpired(b *bbolt.Bucket, now int64) error {
 	var expired []uint64
+	// The expiry index is ordered by time only within a share, so each share is scanned separately.
 	for share := range scanPrefix(b, []byte(prefixShare)) {
 		prefix := append([]byte(prefixExpiry), share[len(prefixShare):]...)
 		for k, seq := range scanPrefix(b, prefix) {

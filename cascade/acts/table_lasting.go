@@ -26,7 +26,7 @@ func LastingKinds() []uint16 {
 	return []uint16{KindAppendLasting, KindAcceptLasting, KindTaken, KindRelease}
 }
 
-// Limits of a lasting log.
+// Limits of a lasting log. Quotas are given in shares, units of lastingBytesMax bytes.
 const (
 	lastingActsMax  = 10_000    // acts of this site per case
 	lastingBytesMax = 128 << 20 // one share: the quota for this site's replicated acts
@@ -89,6 +89,7 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 // isFull reports whether a quota that applies to the command is exceeded. Acts that a neighbour only relays count
 // against the larger limit, so a flooding county is blocked at its city, and the city's link stays usable.
 func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
+	// exceeds reports whether the byte counters whose keys begin with sharePrefix add up to more than that many shares.
 	exceeds := func(sharePrefix string, shares uint64) bool {
 		var sum uint64
 		for _, v := range scanPrefix(b, []byte(prefixShare+sharePrefix)) {
@@ -98,6 +99,8 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bo
 	}
 	via := c.GetVia() + "\x00"
 	if !own {
+		// A counter's key is the sending site followed by the first six digits of the origin (see shareOf). The first
+		// test therefore covers the neighbour's own acts, and the second all acts that it sent.
 		return exceeds(fmt.Sprintf("%s%.6s", via, via), peerShares) || exceeds(via, relayedShares)
 	}
 	return slices.ContainsFunc(c.GetActs(), func(s *wire.StoredAct) bool {

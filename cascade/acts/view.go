@@ -135,7 +135,8 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 // It returns 0, the start, if this log has no such position.
 func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		// the act there may have been released
+		// Check the last acknowledged position first, because the act at that position may have been released from the
+		// log.
 		if acked := getPosition(b,
 			prefixAcked+peer.String()); acked != nil && bytes.Equal(acked.GetHead(), held.GetHead()) {
 			after = acked.GetSeq()

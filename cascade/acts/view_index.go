@@ -46,7 +46,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 	if err != nil {
 		return err
 	}
-	// the log may have been restored
+	// Rebuild if there is no index yet, if it has grown too much, or if the last indexed act no longer matches the log,
+	// as after a restore.
 	rebuild := in.end == nil || in.addsLeft <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead())
 	after := in.end.GetSeq()
 	in.end = nil
@@ -65,13 +66,14 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	in.end = end
 	if rebuild {
-		in.addsLeft = indexSlack - in.addsLeft // the current number of acts plus indexSlack
+		in.addsLeft = indexSlack - in.addsLeft // add counted down from zero, so this is the number of acts plus indexSlack
 	}
 	return nil
 }
 
 func (in *index) add(seq uint64, a *wire.StoredAct) {
 	keys := []string{keyVia(a.GetVia())}
+	// Index the act under its home site and each ancestor. Every level of the tree adds two digits to the site code.
 	for p := identity.Site(a.GetAct().GetHome()).Prefix(); len(p) >= 2; p = p[:len(p)-2] {
 		keys = append(keys, keyHome(p))
 	}
@@ -104,6 +106,7 @@ func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ err
 // indexKeys returns the index keys that cover all acts that concern the child or came from it.
 func (s *session) indexKeys() []string {
 	keys := []string{keyDown, keyVia(s.peer.String()), keyHome(s.peer.Prefix())}
+	// Wards are sites whose data passes through the child although their codes are not below the child's.
 	for _, ward := range s.topology.Wards(s.peer) {
 		keys = append(keys, keyHome(ward.Prefix()))
 	}
