@@ -44,7 +44,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	if len(items) == 0 {
 		return nil
 	}
-	g := &pageVerifier{
+	verifier := &pageVerifier{
 		Service:  s,
 		kind:     kind,
 		via:      via,
@@ -54,17 +54,17 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	}
 	for _, encoded := range chains {
 		if k := s.verifyChain(encoded); k != nil {
-			g.keys[k.name()] = k
+			verifier.keys[k.name()] = k
 		}
 	}
 	used := map[*key]bool{}
-	flagged := map[identity.Site]bool{}
+	mustSign := map[identity.Site]bool{}
 	upgraded := s.cfg.Upgraded()
 	for i := range items {
 		it := &items[i]
-		p, k, err := g.check(it)
+		p, k, err := verifier.check(it)
 		if err == nil && k == nil && !it.Refused {
-			err = g.checkUnsigned(ctx, it)
+			err = verifier.checkUnsigned(ctx, it)
 		}
 		if err != nil {
 			return err
@@ -74,7 +74,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 			it.Proof = p.encodeForwarded(upgraded)
 			used[k] = true
 			if p.flags&flagUpgraded != 0 && it.Origin != via {
-				flagged[it.Origin] = true
+				mustSign[it.Origin] = true
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	for k := range used {
 		err = errors.Join(err, s.storeKey(ctx, k))
 	}
-	for origin := range flagged {
+	for origin := range mustSign {
 		err = errors.Join(err, s.requireSignatures(ctx, kind, via, origin))
 	}
 	return err
@@ -106,13 +106,13 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 			return p, nil, err
 		}
 		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
-		id := name + string(msg) + string(p.signature)
-		proofErr, known = v.checked[id]
+		cacheKey := name + string(msg) + string(p.signature)
+		proofErr, known = v.checked[cacheKey]
 		if !known {
 			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
 				proofErr = errAltered
 			}
-			v.checked[id] = proofErr
+			v.checked[cacheKey] = proofErr
 		}
 	}
 	if proofErr != nil {
