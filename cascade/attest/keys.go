@@ -95,6 +95,7 @@ func (s *Service) storeKey(ctx context.Context, k *key) error {
 func (s *Service) put(
 	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
 ) error {
+	// The first four digits of a site code identify the city, and the first six the county.
 	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
 		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
 		if err != nil {
@@ -112,6 +113,8 @@ func requirementID(kind Kind, via, origin identity.Site) string {
 	return fmt.Sprintf("required/%s/%s/%s", via, origin, kind)
 }
 
+// requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbour
+// via.
 func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin identity.Site) error {
 	id := requirementID(kind, via, origin)
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
@@ -121,6 +124,9 @@ func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin 
 		fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 
+// isSignatureRequired reports whether items of this kind and origin must be signed when they arrive through via. A
+// requirement applies to its own kind at once, and to the other kinds after a day, because their backlog travels on
+// other streams.
 func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
 		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
@@ -131,8 +137,8 @@ func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (boo
 	return false, nil
 }
 
-// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It has no effect until the
-// site is upgraded. By then a reinstalled site has received the items of its predecessor.
+// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It has no effect until
+// Config.Upgraded reports true. The delay lets a reinstalled site first receive the items of its previous installation.
 func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Site) error {
 	if s == nil || !s.cfg.Upgraded() {
 		return nil

@@ -14,8 +14,10 @@ const (
 	signatureLabel gmcrypto.Label = "fengsui items v1"
 	batchMax                      = 32 // items under one signature
 	keyBytes                      = 8
-	headerBytes                   = 1 + keyBytes + 1
-	pathStepBytes                 = 1 + 32
+	// The header holds the flags, the key ID and the signature length.
+	headerBytes = 1 + keyBytes + 1
+	// A path step holds the sibling's side (0 for left, 1 for right) and its hash.
+	pathStepBytes = 1 + 32
 
 	flagUpgraded = 1 // every node on the path signs items and forwards proofs
 )
@@ -55,6 +57,7 @@ func (p proof) bytes() []byte {
 func hashLeaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
 func hashPair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
 
+// root returns the Merkle root that the proof's path yields for an item with the given digest.
 func (p proof) root(digest [32]byte) [32]byte {
 	sum := hashLeaf(digest)
 	for path := p.path; len(path) > 0; path = path[pathStepBytes:] {

@@ -73,6 +73,8 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		if k != nil {
 			it.Proof = p.encodeForwarded(upgraded)
 			used[k] = true
+			// The flag shows that every node on the path forwards proofs, so later items of this origin must be signed
+			// too. A neighbour's own items need no proof.
 			if p.flags&flagUpgraded != 0 && it.Origin != via {
 				mustSign[it.Origin] = true
 			}
@@ -122,6 +124,9 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	return p, k, nil
 }
 
+// checkUnsigned accepts or refuses an unsigned item, deciding once per origin and page. The neighbour's own items are
+// always accepted. Others are refused if their origin is known to sign, or if the neighbour is still only the origin's
+// unused backup parent after standbyWait.
 func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
 	reason, known := v.unsigned[it.Origin]
 	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
