@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	// bytesMax is the size of a class's closed runs in the state at which writers start to wait. It is more than three
-	// full runs.
+	// bytesMax is the total size of a record class's closed runs at which writers start to wait. A closed run is a
+	// completed group of journal batches, which stays in the Raft state until it is archived. The limit is more than
+	// three full runs.
 	bytesMax = 52 << 20
 	// waitMax is the longest delay of one proposal.
 	waitMax = time.Second
@@ -58,6 +59,7 @@ func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
 	}
 }
 
+// shouldWait reports whether the class's closed runs have reached the size limit while archiving still makes progress.
 func (l *Limiter) shouldWait(class wire.Class) bool {
 	run, bytes, err := l.closedRuns(class)
 	if err != nil || run == nil { // the proposal will report the same error
@@ -69,6 +71,7 @@ func (l *Limiter) shouldWait(class wire.Class) bool {
 	oldest, seen := l.oldest[class]
 	if run.Number > oldest.number {
 		oldest = oldestRun{run.Number, now}
+		// The first run seen may have been waiting since before this Limiter existed, so count from its last entry.
 		if closed := time.Unix(0, run.Newest); !seen && closed.Before(now) {
 			oldest.since = closed
 		}

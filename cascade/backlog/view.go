@@ -7,8 +7,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// closedRuns returns the oldest closed run of a class that is still in the state, and the approximate total size of all
-// such runs.
+// closedRuns returns the oldest closed run (completed group of journal batches) of a class that is still in the Raft
+// state, and the approximate total size of all such runs.
 func (l *Limiter) closedRuns(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
 	err = l.journal.View(func(b *bbolt.Bucket) error {
 		runs, err := journal.ClosedRuns(b, class, runsMax)
@@ -23,5 +23,5 @@ func (l *Limiter) closedRuns(class wire.Class) (oldest *journal.Run, bytes uint6
 	return oldest, bytes, err
 }
 
-// runsMax bounds the work for each proposal in a site that has stalled.
+// runsMax limits how many runs closedRuns reads, which bounds the work per proposal when archiving has stalled.
 const runsMax = 64
