@@ -21,9 +21,9 @@ func (r Ref) String() string { return fmt.Sprintf("%x-%d", r.Digest, r.Size) }
 // ParseRef parses the format produced by [Ref.String].
 func ParseRef(s string) (Ref, error) {
 	head, tail, _ := strings.Cut(s, "-")
-	digest, badDigest := hex.DecodeString(head)
-	size, badSize := strconv.ParseInt(tail, 10, 64)
-	if badDigest != nil || badSize != nil || len(digest) != wire.DigestBytes || size < 0 || size > wire.BlobBytesMax {
+	digest, digestErr := hex.DecodeString(head)
+	size, sizeErr := strconv.ParseInt(tail, 10, 64)
+	if digestErr != nil || sizeErr != nil || len(digest) != wire.DigestBytes || size < 0 || size > wire.BlobBytesMax {
 		return Ref{}, fmt.Errorf("%.100q is not a blob name: want 64 hex digits, a dash and a size up to %d", s,
 			wire.BlobBytesMax)
 	}

@@ -38,8 +38,8 @@ func (s *Store) Fetch(ctx context.Context, ref Ref) error {
 		return nil
 	}
 	err = s.notFoundError(ref)
-	for _, from := range s.cfg.Sources() {
-		if err = s.fetchFrom(ctx, from, ref); err == nil {
+	for _, source := range s.cfg.Sources() {
+		if err = s.fetchFrom(ctx, source, ref); err == nil {
 			return nil
 		}
 	}
@@ -96,8 +96,8 @@ func (s *Store) lockFetch(ctx context.Context, ref Ref) (done func(), err error)
 	}, nil
 }
 
-func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
-	conn, err := from.Open(ctx)
+func (s *Store) fetchFrom(ctx context.Context, source Source, ref Ref) error {
+	conn, err := source.Open(ctx)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
 	defer func() { _ = f.Close() }() // commitFile syncs a complete file
 	w, err := resumeWriter(f, s.cfg.Sealer)
 	if err == nil {
-		err = s.receive(wire.NewConn(conn), w, ref, from.Relay)
+		err = s.receive(wire.NewConn(conn), w, ref, source.Relay)
 	}
 	switch {
 	case err != nil && w.size == 0: // otherwise requests for nonexistent blobs would evict real ones
