@@ -140,6 +140,7 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 		switch size, want := int64(len(piece.GetData())), min(ref.Size-w.size, pieceBytes); {
 		case piece.GetEnd() != nil:
 			return piece.GetEnd().Err()
+		// An empty piece is a keepalive.
 		case size == 0:
 			continue
 		case size != want:
@@ -183,7 +184,8 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	}
 	var f *File
 	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
-		// two nodes that each consider the other the leader must not deadlock
+		// Fetch on behalf of a node of the same site only if this node is the leader. Otherwise two nodes that each
+		// consider the other the leader would deadlock.
 		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) {
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
