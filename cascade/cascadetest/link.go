@@ -31,7 +31,7 @@ type Link struct {
 	conns     map[net.Conn]bool
 	opened    int
 	served    []error
-	up        int64 // bytes a stream may carry up before it breaks; <0 = no bound
+	up        int64 // up and down are the bytes that a new stream may carry in each direction; negative means no limit
 	down      int64
 	bytesUp   atomic.Int64
 	bytesDown atomic.Int64
