@@ -121,13 +121,13 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)),
 		sum[:]
 	digest := Digest(doc)
-	for signed := false; !signed; { // retry if the site's key changes between Chain and Sign
+	for chainUnchanged := false; !chainUnchanged; { // retry if the site's key changes between Chain and Sign
 		doc.Chain = p.cfg.Signer.Chain()
 		doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
 		}
-		signed = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)
+		chainUnchanged = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)
 	}
 	if err := doc.Check(); err != nil {
 		return nil, err

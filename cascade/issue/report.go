@@ -44,25 +44,25 @@ func NewReporter(cfg ReporterConfig) (*Reporter, error) {
 // Report commits states of this node. It is idempotent.
 func (r *Reporter) Report(ctx context.Context, reports ...Report) error {
 	for len(reports) > 0 {
-		part := reports[:min(len(reports), wire.ReportStatesMax)]
-		reports = reports[len(part):]
+		batch := reports[:min(len(reports), wire.ReportStatesMax)]
+		reports = reports[len(batch):]
 		c := &wire.CommandStates{}
-		for _, p := range part {
+		for _, report := range batch {
 			s := &wire.DocumentState{
-				Issuer:  string(p.Issuer),
-				Kind:    p.Kind,
-				Name:    p.Name,
-				Version: p.Version,
+				Issuer:  string(report.Issuer),
+				Kind:    report.Kind,
+				Name:    report.Name,
+				Version: report.Version,
 				Site:    string(r.cfg.Site),
 				Node:    r.cfg.Node,
-				State:   p.State,
-				Reason:  wire.Clip(p.Reason),
-				At:      p.At.UnixNano(),
-				InForce: p.InForce,
-				Usual:   p.Usual,
+				State:   report.State,
+				Reason:  wire.Clip(report.Reason),
+				At:      report.At.UnixNano(),
+				InForce: report.InForce,
+				Usual:   report.Usual,
 			}
 			if err := s.Check(); err != nil {
-				return fmt.Errorf("state of %s: %w", p.Key, err)
+				return fmt.Errorf("state of %s: %w", report.Key, err)
 			}
 			c.States = append(c.States, sealState(r.cfg.Sealer, s))
 		}

@@ -94,31 +94,31 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	v := &serverSession{
+	ss := &serverSession{
 		Server: s,
 		conn:   wire.NewSmallConn(conn),
 		peer:   peer,
 		acks:   make(chan uint64, 1),
 		have:   map[Key]uint64{},
 	}
-	err := v.handshake()
+	err := ss.handshake()
 	if err == nil {
 		wg := task.Group{Stop: cancel}
 		var sendErr error
 		wg.Go(func() {
-			sendErr = v.send(ctx)
+			sendErr = ss.send(ctx)
 			if sendErr != nil {
 				cancel() // ends the reader
 			}
 		})
-		err = v.read(ctx)
+		err = ss.read(ctx)
 		cancel()
 		wg.Wait()
 		if wire.Ended(err) {
 			err = sendErr
 		}
 	}
-	return s.endings.End(v.conn, peer, err, func(st *wire.Status) wire.Message {
+	return s.endings.End(ss.conn, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.IssueDown{Body: &wire.IssueDown_End{End: st}}
 	})
 }
@@ -216,23 +216,23 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 	store := Store{ss.cfg.Ledger, ss.cfg.Sealer}
 	for _, d := range all {
 		h := d.GetHeader()
-		held := ss.have[KeyOf(h)]
-		if h.GetVersion() <= held || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
+		childVersion := ss.have[KeyOf(h)]
+		if h.GetVersion() <= childVersion || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
 			continue
 		}
-		wanted := held > 0
-		if number := TermsOf(h).Base; number > held {
+		childHasOlder := childVersion > 0
+		if baseVersion := TermsOf(h).Base; baseVersion > childVersion {
 			info, err := store.DocumentInfo(KeyOf(h))
 			if err != nil {
 				return nil, err
 			}
-			if base := info.Version(number); base != nil &&
-				(wanted || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
+			if base := info.Version(baseVersion); base != nil &&
+				(childHasOlder || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
 				due = append(due, base)
-				wanted = true
+				childHasOlder = true
 			}
 		}
-		if wanted || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {
+		if childHasOlder || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {
 			due = append(due, d)
 		}
 	}

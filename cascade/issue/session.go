@@ -26,7 +26,7 @@ type session struct {
 
 // session opens a stream, performs the handshake and runs until an error occurs. The greeted result reports whether the
 // handshake succeeded.
-func (c *Client) session(ctx context.Context) (greeted bool, err error) {
+func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening issue stream: %w", err)

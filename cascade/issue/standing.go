@@ -83,25 +83,25 @@ func (d *DocumentInfo) standingAt(at Place) Standing {
 
 // evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
 // be in force.
-func (d *DocumentInfo) evaluateVersion(v *wire.Document, t *wire.Terms, at Place) (wire.State, string) {
+func (d *DocumentInfo) evaluateVersion(v *wire.Document, terms *wire.Terms, at Place) (wire.State, string) {
 	held := d.Hold != nil && at.Runs != nil
 	pinned := held && v.GetVersion() == d.Hold.Version
 	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
 	case held && v.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
-	case !pinned && !d.rolloutReached(v, t.Rollout, at.Site):
-		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(t.Rollout, at.Site)+1)
-	case at.Now.UnixNano() < t.NotBefore:
-		return wire.StateWaiting, "until " + stamp(t.NotBefore)
-	case t.Withdrawn:
+	case !pinned && !d.rolloutReached(v, terms.Rollout, at.Site):
+		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, at.Site)+1)
+	case at.Now.UnixNano() < terms.NotBefore:
+		return wire.StateWaiting, "until " + stamp(terms.NotBefore)
+	case terms.Withdrawn:
 		return wire.StateEnded, "withdrawn"
-	case t.NotAfter != 0 && at.Now.UnixNano() >= t.NotAfter:
-		return wire.StateEnded, "expired at " + stamp(t.NotAfter)
+	case terms.NotAfter != 0 && at.Now.UnixNano() >= terms.NotAfter:
+		return wire.StateEnded, "expired at " + stamp(terms.NotAfter)
 	case !AppliesTo(at.Tree, v, at.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
-	for _, need := range t.Needs {
+	for _, need := range terms.Needs {
 		if at.Runs != nil && at.Runs(KeyOf(need)) < need.GetVersion() {
 			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),
 				need.GetVersion())

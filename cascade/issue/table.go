@@ -150,8 +150,8 @@ func dropStaleBodies(b *bbolt.Bucket, at time.Time) error {
 			stale = append(stale, bytes.Clone(k[1:]))
 		}
 	}
-	for _, id := range stale {
-		if err := dropBody(b, id); err != nil {
+	for _, bodyID := range stale {
+		if err := dropBody(b, bodyID); err != nil {
 			return err
 		}
 	}
@@ -174,7 +174,7 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 	return nil
 }
 
-func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byte, error) {
+func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte) ([]byte, error) {
 	var c wire.CommandCommit
 	if err := proto.Unmarshal(body, &c); err != nil {
 		return nil, fmt.Errorf("commit command: %w", err)
@@ -218,7 +218,7 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 			Issuer: string(key.Issuer), Kind: key.Kind, Name: key.Name, Version: doc.GetHeader().GetVersion(),
 			Site: c.GetSite(), State: wire.StateReceived, At: at.UnixNano(),
 		}
-		if err := putState(b, id, &wire.StoredState{State: received}); err != nil {
+		if err := putState(b, commandID, &wire.StoredState{State: received}); err != nil {
 			return nil, err
 		}
 	}
@@ -270,7 +270,7 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	return nil
 }
 
-func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
+func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	var c wire.CommandStates
 	if err := proto.Unmarshal(body, &c); err != nil {
 		return fmt.Errorf("states command: %w", err)
@@ -284,7 +284,7 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 		}
 	}
 	for _, s := range c.GetStates() {
-		if err := putState(b, id, s); err != nil {
+		if err := putState(b, commandID, s); err != nil {
 			return err
 		}
 	}
@@ -314,7 +314,7 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 // putState stores a state if it is newer than the stored one for the same document, site and node, and adds it to the
 // change log. The state may refer to a version that is not stored here: after a restore from backup, the sites below
 // still have the versions issued or relayed since that backup.
-func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
+func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	state := s.GetState()
 	key := KeyOf(state)
 	newest, err := newestOf(b, key)
@@ -342,12 +342,12 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 			return fmt.Errorf("renumbering state: %w", err)
 		}
 	}
-	log, last, err := logOf(b)
+	logID, last, err := logOf(b)
 	if err != nil {
 		return err
 	}
-	if log == ([16]byte{}) {
-		log = id
+	if logID == ([16]byte{}) {
+		logID = commandID
 	}
 	last++
 	stored := proto.CloneOf(s)
@@ -359,7 +359,7 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 	for _, put := range [][2][]byte{
 		{entryKey, v},
 		{changeKey(last), entryKey},
-		{keyLog, binary.BigEndian.AppendUint64(log[:], last)},
+		{keyLog, binary.BigEndian.AppendUint64(logID[:], last)},
 	} {
 		if err := b.Put(put[0], put[1]); err != nil {
 			return fmt.Errorf("writing state: %w", err)

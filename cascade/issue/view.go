@@ -42,10 +42,10 @@ func Documents(b *bbolt.Bucket) ([]*wire.StoredDocument, error) {
 }
 
 // countDocuments counts the distinct documents that have keys with the prefix kind (prefixDocument or prefixState).
-func countDocuments(b *bbolt.Bucket, kind byte) int {
+func countDocuments(b *bbolt.Bucket, prefix byte) int {
 	n := 0
 	cur := b.Cursor()
-	for k, _ := cur.Seek([]byte{kind}); len(k) > 0 && k[0] == kind; n++ {
+	for k, _ := cur.Seek([]byte{prefix}); len(k) > 0 && k[0] == prefix; n++ {
 		end := 0 // offset after issuer 0 kind 0 name 0
 		for range 3 {
 			end += bytes.IndexByte(k[end:], 0) + 1
