@@ -24,6 +24,7 @@ func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) 
 
 // DescribeLocal returns the audit text for a KindHold or KindLabel command, like DescribeCommit.
 func DescribeLocal(kind uint16, body []byte) (object, detail string) {
+	// The two commands share no JSON field, so one struct decodes either.
 	var c struct {
 		holdCommand
 		labelCommand

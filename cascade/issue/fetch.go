@@ -22,8 +22,8 @@ func bodyRef(d *wire.Document) blob.Ref {
 	return ref
 }
 
-// postpone queues a document for fetchPostponed if its body has to be fetched, or if its base version has not been
-// committed yet.
+// postpone queues a document for fetchPostponed if its body has to be fetched (the document is "detached"), or if its
+// base version has not been committed yet. The base is the version that stays in force while this one has to wait.
 func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed bool, err error) {
 	if s.cfg.Blobs == nil {
 		return false, nil

@@ -107,7 +107,8 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	// checked after readHighest: a concurrent version is either seen here or takes our number
+	// This check must follow readHighest. A concurrent version is then either seen here, or takes the same version
+	// number and makes the commit fail.
 	if d.Replaces != 0 || d.First {
 		if err := checkNewest(p.cfg.Ledger, key, d.Replaces); err != nil {
 			return nil, err
@@ -178,6 +179,7 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 		Document: &wire.StoredDocument{Header: header, BodyId: bodyID, Pieces: uint32(len(sealed))},
 		Site:     string(c.site),
 	}
+	// A single piece travels in the commit command. Several pieces are staged first, one command each.
 	if len(sealed) <= 1 {
 		command.Sealed = sealed
 	} else {

@@ -319,6 +319,8 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
 	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
+		// Carried reports whether the site's data may pass through the child, or once could. Carries, below, covers
+		// only the present.
 		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
 				s.GetSite(), ss.peer.Site)

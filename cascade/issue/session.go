@@ -24,8 +24,8 @@ type session struct {
 	wake    chan struct{}          // signals that results is not empty
 }
 
-// session opens a stream, performs the handshake and runs until an error occurs. The greeted result reports whether the
-// handshake succeeded.
+// session opens a stream, performs the handshake and runs until an error occurs. The handshakeDone result reports
+// whether the handshake succeeded.
 func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
@@ -69,6 +69,8 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	err = s.read(ctx)
 	cancel()
 	wg.Wait()
+	// A goroutine that fails closes the stream, which the reader sees as an ordinary end. Return the real cause
+	// instead.
 	for _, other := range []error{reportErr, resultsErr, fetchErr} {
 		if wire.Ended(err) && other != nil {
 			err = other
@@ -166,6 +168,8 @@ func (s *session) read(ctx context.Context) error {
 // document that fails verification is rejected, and the session continues. A failure to commit ends the session, so
 // that the parent sends the document again.
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
+	// A body arrives in one of three ways: in chunks after the header, inside the header, or as a separate blob
+	// (detached).
 	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
 		d.Body, err = s.readChunks(d)
 		if err != nil {
@@ -231,6 +235,7 @@ func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 		if err := s.conn.ReadWithin(wire.ReceiptTimeout, &down); err != nil {
 			return nil, err
 		}
+		// An acknowledgement between chunks does not count as a chunk.
 		if ack := down.GetStateAck(); ack != nil {
 			select {
 			case s.acks <- ack.GetThrough():

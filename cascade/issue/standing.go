@@ -20,7 +20,8 @@ type Place struct {
 	Runs func(Key) uint64
 }
 
-// Standing is the result of evaluating a document's terms for one Place.
+// Standing says which versions of a document may be enforced at one Place. It follows from the document's terms, which
+// are the issuer's conditions on where and when a version is in force.
 type Standing struct {
 	Key
 	Newest   *wire.Document
@@ -85,6 +86,7 @@ func (d *DocumentInfo) standingAt(at Place) Standing {
 // be in force.
 func (d *DocumentInfo) evaluateVersion(v *wire.Document, terms *wire.Terms, at Place) (wire.State, string) {
 	held := d.Hold != nil && at.Runs != nil
+	// The version that a hold pins does not wait for its roll-out wave.
 	pinned := held && v.GetVersion() == d.Hold.Version
 	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
@@ -120,10 +122,12 @@ func (d *DocumentInfo) rolloutReached(v *wire.Document, r *wire.Rollout, site id
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		// the base's roll-out has finished, but its progress document has not arrived yet
+		// This version belongs to an earlier roll-out. If the newest version names it as its base (fallback), that
+		// roll-out has finished and only its progress document is still missing. Otherwise it was abandoned.
 		return v.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)
+	// The first wave is open at once. Each later wave opens when the one before it has passed.
 	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 

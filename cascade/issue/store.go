@@ -100,6 +100,8 @@ func (s Store) Standings(at Place, wanted func(kind string) bool) (all []Standin
 // documentKeys lists the documents without decoding any.
 func documentKeys(b *bbolt.Bucket) (list []Key) {
 	cur := b.Cursor()
+	// After the prefix, a key holds the issuer, kind and name, each ended by a zero byte, and an 8-byte version.
+	// Compact merges the versions of one document.
 	for k, _ := cur.Seek([]byte{prefixDocument}); len(k) > 8 && k[0] == prefixDocument; k, _ = cur.Next() {
 		parts := strings.Split(string(k[1:]), "\x00")
 		list = append(list, Key{siteOf(parts[0]), parts[1], parts[2]})
@@ -109,13 +111,15 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 
 // FindBody returns the body that matches ref, from any stored version of any document, or nil if there is none.
 func (s Store) FindBody(ref blob.Ref) (body []byte) {
-	// small bodies are never blobs, and a child could guess a short list meant for other sites
+	// Small bodies are never sent as blobs. They are not returned, because a child could guess the digest of a short
+	// list meant for other sites.
 	if ref.Size <= wire.DocumentChunkBytes {
 		return nil
 	}
 	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error the caller fetches the body instead
 		cur := b.Cursor()
 		for k, v := cur.Seek([]byte{prefixDocument}); len(k) > 0 && k[0] == prefixDocument; k, v = cur.Next() {
+			// Searching the encoded record for the digest avoids decoding every document.
 			if !bytes.Contains(v, ref.Digest[:]) {
 				continue
 			}

@@ -174,6 +174,8 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 	return nil
 }
 
+// applyCommit stores a new version of a document and returns an encoded CommitResult. If the document applies to this
+// site, it also records the state "received".
 func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte) ([]byte, error) {
 	var c wire.CommandCommit
 	if err := proto.Unmarshal(body, &c); err != nil {
@@ -204,6 +206,7 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte)
 		result.Newest = 0
 		return proto.Marshal(result)
 	}
+	// Pieces that are not in the command must have been staged before.
 	for i := len(c.GetSealed()); i < int(doc.GetPieces()); i++ {
 		if b.Get(pieceKey(doc.GetBodyId(), uint32(i))) == nil {
 			result.Code, result.Newest = wire.CodeConflict, newest.GetHeader().GetVersion()
@@ -270,6 +273,8 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	return nil
 }
 
+// applyStates stores the states in a command. If they come from a child, it also advances the child's mark, the
+// position up to which the child's change log is committed here.
 func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	var c wire.CommandStates
 	if err := proto.Unmarshal(body, &c); err != nil {
@@ -346,6 +351,7 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
+	// The change log takes its ID from the command that writes its first change.
 	if logID == ([16]byte{}) {
 		logID = commandID
 	}

@@ -48,6 +48,7 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 		return false
 	}
 	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
+		// Wards are the sites reached through the child although their site codes are not below its code.
 		slices.ContainsFunc(tree.Document().Wards(child), func(ward identity.Site) bool {
 			return isTargeted(tree, d, ward)
 		})
@@ -66,7 +67,8 @@ func WaveOf(r *wire.Rollout, site identity.Site) int {
 	return max(len(r.GetWaves())-1, 0)
 }
 
-// Unfinished reports whether a version has a roll-out that has not passed its last gate.
+// Unfinished reports whether a version has a roll-out that has not passed its last gate, the check that follows each
+// wave.
 func Unfinished(d *wire.Document, p *wire.Progress) bool {
 	r := TermsOf(d).Rollout
 	return r != nil && !slices.Contains(p.GetFinished(), r.GetId())

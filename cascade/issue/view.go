@@ -41,7 +41,7 @@ func Documents(b *bbolt.Bucket) ([]*wire.StoredDocument, error) {
 	return list, nil
 }
 
-// countDocuments counts the distinct documents that have keys with the prefix kind (prefixDocument or prefixState).
+// countDocuments counts the distinct documents that have keys with the given prefix (prefixDocument or prefixState).
 func countDocuments(b *bbolt.Bucket, prefix byte) int {
 	n := 0
 	cur := b.Cursor()
@@ -197,6 +197,7 @@ func logOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	return [16]byte(v), binary.BigEndian.Uint64(v[16:]), nil
 }
 
+// markOf returns the ID of a child's change log and the position up to which it is committed here.
 func markOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	m := &wire.StateMark{}
 	if err := proto.Unmarshal(b.Get(append([]byte{prefixMark}, child...)), m); err != nil {

@@ -83,8 +83,9 @@ func readHelloState(
 // reportBytesMax limits a report's size so that it fits in a frame.
 const reportBytesMax = 256 << 10
 
-// readChanges builds the next report. It includes only states of documents issued by sites above, because reports are
-// meant for the issuers.
+// readChanges builds a report of the state changes after position mark, and returns the position of the last change
+// that it covers. It includes only states of documents issued by sites above, because reports are meant for the
+// issuers.
 func readChanges(
 	l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, mark uint64,
 ) (*wire.StateReport, uint64, error) {
@@ -125,6 +126,7 @@ func readChanges(
 	return report, through, err
 }
 
+// checkNewest fails with CodeConflict unless version is the newest stored version. Zero means that none may exist.
 func checkNewest(l *ledger.Handle, key Key, version uint64) error {
 	return l.View(func(b *bbolt.Bucket) error {
 		d, err := Newest(b, key)
