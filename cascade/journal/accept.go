@@ -16,17 +16,17 @@ type Offer struct {
 }
 
 // NewOffer returns the offer for a batch that has been received and encrypted.
-func NewOffer(l Lane, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
+func NewOffer(stream Lane, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
-		Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
+		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
 		seen,
 	}
 }
 
 // NewGapOffer returns the offer for a gap.
-func NewGapOffer(l Lane, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
+func NewGapOffer(stream Lane, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
 	return &Offer{
-		Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g},
+		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g},
 		seen,
 	}
 }
@@ -111,8 +111,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		return nil, fmt.Errorf("accept: %w", err)
 	}
 	streams := map[Lane]*LaneState{}
-	order := []*LaneState(nil)
-	value := make([]byte, 0, 256)
+	streamsInOrder := []*LaneState(nil)
+	result := make([]byte, 0, 256)
 	for _, o := range offers {
 		stream := streams[o.Lane]
 		if stream == nil {
@@ -120,23 +120,23 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 			if err != nil {
 				return nil, err
 			}
-			streams[o.Lane], order = stream, append(order, stream)
+			streams[o.Lane], streamsInOrder = stream, append(streamsInOrder, stream)
 		}
 		outcome, err := s.acceptOffer(stream, o, at)
 		if err != nil {
 			return nil, err
 		}
-		value = append(value, byte(outcome))
+		result = append(result, byte(outcome))
 	}
-	for _, stream := range order {
+	for _, stream := range streamsInOrder {
 		if len(stream.Ends) > 0 {
 			if err := s.putStream(stream); err != nil {
 				return nil, err
 			}
 		}
-		value = appendEnds(appendStream(value, stream.Lane), stream.Ends)
+		result = appendEnds(appendStream(result, stream.Lane), stream.Ends)
 	}
-	return value, s.closeLargestRun()
+	return result, s.closeLargestRun()
 }
 
 func (s store) acceptOffer(stream *LaneState, o *Offer, at int64) (Outcome, error) {

@@ -167,66 +167,66 @@ func (a Answer) encode() []byte {
 const markRetention = 13 * 30 * 24 * time.Hour
 
 func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
-	f, err := DecodeFormed(c.Body)
+	batch, err := DecodeFormed(c.Body)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.ownSite()
+	own, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
-	if o.origin != "" && o.origin != f.Origin {
-		return nil, fmt.Errorf("own records are of %s here, not of %s", o.origin, f.Origin)
+	if own.origin != "" && own.origin != batch.Origin {
+		return nil, fmt.Errorf("own records are of %s here, not of %s", own.origin, batch.Origin)
 	}
-	key := append([]byte{byte(f.Class)}, f.Process[:]...)
+	key := append([]byte{byte(batch.Class)}, batch.Process[:]...)
 	var mark Mark
 	if v := s.get(bucketMarks, key); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
-	next, verdict := mark.Take(f.Number)
+	next, verdict := mark.Take(batch.Number)
 	switch {
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
-	case verdict == Taken && f.Lost > 0:
-		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(o, f, c), s.putMark(key, next, c))
-	case verdict == Taken && f.Records == 0:
+	case verdict == Taken && batch.Lost > 0:
+		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(own, batch, c), s.putMark(key, next, c))
+	case verdict == Taken && batch.Records == 0:
 		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c)
 	case verdict != Taken:
 		return Answer{Verdict: verdict}.encode(), nil
 	}
-	if o.epoch == 0 {
-		o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID)
+	if own.epoch == 0 {
+		own, err = s.beginEpoch(ownSite{origin: batch.Origin}, c.At, c.ID)
 		if err != nil {
 			return nil, err
 		}
 	}
-	e := &Entry{Outline: f.Outline, sealed: f.Sealed}
-	if err := s.appendOwn(o, f.Class, e, c.At.UnixNano()); err != nil {
+	e := &Entry{Outline: batch.Outline, sealed: batch.Sealed}
+	if err := s.appendOwn(own, batch.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
 	if err := errors.Join(s.putMark(key, next, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
-	return Answer{Taken, o.epoch, e.First}.encode(), nil
+	return Answer{Taken, own.epoch, e.First}.encode(), nil
 }
 
 // lostReason is the reason that reconciliation reports for records that a node could neither propose nor spool.
 const lostReason = "lost on the node that had them: neither the ledger nor its disk took them in time"
 
 // appendLost appends gaps in place of records that a node lost.
-func (s store) appendLost(o ownSite, f *Formed, c *ledger.Command) (err error) {
-	if o.epoch == 0 {
-		o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID)
+func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err error) {
+	if own.epoch == 0 {
+		own, err = s.beginEpoch(ownSite{origin: batch.Origin}, c.At, c.ID)
 		if err != nil {
 			return err
 		}
 	}
 	at := c.At.UnixNano()
-	for left := uint64(f.Lost); left > 0; {
+	for left := uint64(batch.Lost); left > 0; {
 		n := min(left, GapRecordsMax)
 		left -= n
-		gap := &Gap{By: f.Origin, Reason: lostReason, At: at}
-		if err := s.appendOwn(o, f.Class, &Entry{Outline: Outline{Records: int(n)}, Gap: gap}, at); err != nil {
+		gap := &Gap{By: batch.Origin, Reason: lostReason, At: at}
+		if err := s.appendOwn(own, batch.Class, &Entry{Outline: Outline{Records: int(n)}, Gap: gap}, at); err != nil {
 			return err
 		}
 	}
@@ -235,12 +235,12 @@ func (s store) appendLost(o ownSite, f *Formed, c *ledger.Command) (err error) {
 
 // appendOwn appends e to this site's own stream of the class. The caller sets only the content of e; appendOwn fills in
 // its place in the chain.
-func (s store) appendOwn(o ownSite, class wire.Class, e *Entry, at int64) error {
-	stream, err := s.streamState(Lane{o.origin, o.epoch, class})
+func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) error {
+	stream, err := s.streamState(Lane{own.origin, own.epoch, class})
 	if err != nil {
 		return err
 	}
-	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(o.origin, o.epoch, class, o.epochID), at
+	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(own.origin, own.epoch, class, own.epochID), at
 	if len(stream.Ends) > 0 {
 		e.First, e.Before = stream.Ends[0].Last+1, stream.Ends[0].After
 	}
@@ -258,17 +258,17 @@ func (s store) appendOwn(o ownSite, class wire.Class, e *Entry, at int64) error 
 func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
 	if mark == 1 {
-		var old [][]byte
+		var expired [][]byte
 		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
 			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(markRetention) {
-				old = append(old, append([]byte(nil), k...))
+				expired = append(expired, append([]byte(nil), k...))
 			}
-			return len(old) < 4, nil
+			return len(expired) < 4, nil
 		})
 		if err != nil {
 			return err
 		}
-		for _, k := range old {
+		for _, k := range expired {
 			if err := s.Bucket.Bucket(bucketMarks).Delete(k); err != nil {
 				return fmt.Errorf("forgetting a process: %w", err)
 			}
@@ -311,21 +311,21 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("life: %w", err)
 	}
-	o, err := s.ownSite()
+	own, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
-	if o.origin != "" && o.origin != origin || origin == "" {
-		return nil, fmt.Errorf("life: this site is %q, not %q", o.origin, origin)
+	if own.origin != "" && own.origin != origin || origin == "" {
+		return nil, fmt.Errorf("life: this site is %q, not %q", own.origin, origin)
 	}
-	if o.epoch <= leaving {
-		o.origin = origin
-		o, err = s.beginEpoch(o, c.At, c.ID)
+	if own.epoch <= leaving {
+		own.origin = origin
+		own, err = s.beginEpoch(own, c.At, c.ID)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return binary.BigEndian.AppendUint32(nil, o.epoch), nil
+	return binary.BigEndian.AppendUint32(nil, own.epoch), nil
 }
 
 // AboveBody returns the body of a KindAbove command. It records that the parent holds all records of the class before a
@@ -333,8 +333,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 func AboveBody(class wire.Class, before uint64, streams map[Lane]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
-	for l, pieces := range streams {
-		b = appendEnds(appendStream(b, l), pieces[:min(len(pieces), PiecesMax)])
+	for l, delivered := range streams {
+		b = appendEnds(appendStream(b, l), delivered[:min(len(delivered), PiecesMax)])
 	}
 	return b
 }
@@ -353,13 +353,13 @@ func (s store) applyParentProgress(body []byte) error {
 	var list []*LaneState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
 		l := readStream(&r, class.Class)
-		pieces := readEnds(&r)
+		delivered := readEnds(&r)
 		stream, err := s.streamState(l)
 		if err != nil {
 			return err
 		}
 		if len(stream.Ends) > 0 {
-			stream.Above = pieces
+			stream.Above = delivered
 			list = append(list, stream)
 		}
 	}

@@ -97,11 +97,11 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 }
 
 // Restore rebuilds an entry from its body in a segment, and recomputes its outline.
-func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
+func (c *Codec) Restore(stream Lane, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")
 	e := &Entry{
-		Lane:     l,
+		Lane:     stream,
 		Position: position,
 		First:    first,
 		Before:   before,
@@ -118,7 +118,7 @@ func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int6
 	}
 	records, err := readRecords(e.plain)
 	if err != nil {
-		return nil, fmt.Errorf("%s from sequence %d: %w", l, first, err)
+		return nil, fmt.Errorf("%s from sequence %d: %w", stream, first, err)
 	}
 	e.Outline = outline(records)
 	e.Size = len(e.plain)

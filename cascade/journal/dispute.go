@@ -18,22 +18,22 @@ import (
 func (s *LaneState) Halted() bool { return s.Disputed > 0 && !s.Excused }
 
 // HaltBody returns the body of a KindHalt command. v is the origin's signed head that differs from the local one.
-func HaltBody(v *Signed) []byte { return v.Encode() }
+func HaltBody(signed *Signed) []byte { return signed.Encode() }
 
 func (s store) applyHalt(body []byte) error {
-	v, err := DecodeSigned(body)
+	signed, err := DecodeSigned(body)
 	if err != nil {
 		return err
 	}
-	differs, err := Differs(s.Bucket, v.Lane, v.Seq, v.Head)
-	if err != nil || !differs || v.Kind != Headed {
-		return fmt.Errorf("halt: the head of %s at %d is not disputed: %w", v.Lane, v.Seq, errors.Join(err))
+	differs, err := Differs(s.Bucket, signed.Lane, signed.Seq, signed.Head)
+	if err != nil || !differs || signed.Kind != Headed {
+		return fmt.Errorf("halt: the head of %s at %d is not disputed: %w", signed.Lane, signed.Seq, errors.Join(err))
 	}
-	stream, err := s.streamState(v.Lane)
+	stream, err := s.streamState(signed.Lane)
 	if err != nil || stream.Disputed > 0 {
 		return err
 	}
-	stream.Disputed = v.Seq
+	stream.Disputed = signed.Seq
 	return s.putStream(stream)
 }
 
@@ -74,8 +74,8 @@ func (s store) applyResume(body []byte) error {
 func About(kind uint16, body []byte) (object, description string) {
 	switch kind {
 	case KindHalt:
-		if v, err := DecodeSigned(body); err == nil {
-			return v.Lane.String(), fmt.Sprintf("halted: its origin signed another head at %d", v.Seq)
+		if signed, err := DecodeSigned(body); err == nil {
+			return signed.Lane.String(), fmt.Sprintf("halted: its origin signed another head at %d", signed.Seq)
 		}
 	case KindResume:
 		if l, reason, err := readResume(body); err == nil {

@@ -154,11 +154,11 @@ const (
 // prove nothing: the parent holds l only if one of its branches ends at a head of the local branch that contains l.
 func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fate {
 	fate := Missing
-	for _, t := range theirs {
-		if t.Last < l.First || t.First > l.Last {
+	for _, their := range theirs {
+		if their.Last < l.First || their.First > l.Last {
 			continue
 		}
-		if t.First <= l.First && l.Last <= t.Last && isSameBranch(mine, l, t.Last) && has(t.Last, t.After) {
+		if their.First <= l.First && l.Last <= their.Last && isSameBranch(mine, l, their.Last) && has(their.Last, their.After) {
 			return Held
 		}
 		fate = Doubt
@@ -168,14 +168,14 @@ func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fat
 
 // isSameBranch reports whether exactly one local branch spans l, and that branch reaches seq.
 func isSameBranch(mine Ends, l Link, seq uint64) bool {
-	n := 0
+	overlapping := 0
 	for _, s := range mine {
 		if s.First <= seq && l.First <= s.Last {
-			n++
+			overlapping++
 			if l.First < s.First || seq > s.Last {
 				return false
 			}
 		}
 	}
-	return n == 1
+	return overlapping == 1
 }

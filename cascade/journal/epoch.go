@@ -37,43 +37,43 @@ func (s store) eachEpoch(
 		if err := r.end(); err != nil {
 			return false, fmt.Errorf("a life of %s: %w", origin, err)
 		}
-		c := reader{b: v}
-		registeredAt := int64(c.u64("time"))
-		if c.err != nil {
-			return false, fmt.Errorf("a life of %s: %w", origin, c.err)
+		valueReader := reader{b: v}
+		registeredAt := int64(valueReader.u64("time"))
+		if valueReader.err != nil {
+			return false, fmt.Errorf("a life of %s: %w", origin, valueReader.err)
 		}
-		return f(epoch, epochID, registeredAt, v[c.off:]), nil
+		return f(epoch, epochID, registeredAt, v[valueReader.off:]), nil
 	})
 }
 
 // checkEpoch reports whether the epoch of l is registered, and whether a range of the stream may begin with the given
 // sequence number and head.
-func (s store) checkEpoch(l Lane, first uint64, before Hash) (known, validStart bool, err error) {
+func (s store) checkEpoch(stream Lane, first uint64, before Hash) (known, validStart bool, err error) {
 	validStart = first > 1
-	err = s.eachEpoch(l.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
-		if epoch == l.Epoch {
+	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
+		if epoch == stream.Epoch {
 			known = true
-			validStart = validStart || before == Genesis(l.Origin, l.Epoch, l.Class, epochID)
+			validStart = validStart || before == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
 		}
-		return epoch <= l.Epoch
+		return epoch <= stream.Epoch
 	})
 	return known, validStart, err
 }
 
-func (s store) putEpoch(v *Signed, at int64) error {
-	row, err := s.encodeStored(v)
+func (s store) putEpoch(grant *Signed, at int64) error {
+	row, err := s.encodeStored(grant)
 	if err != nil {
 		return err
 	}
-	return s.put(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head),
+	return s.put(bucketEpochs, epochKey(grant.Origin, grant.Epoch, grant.Head),
 		append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
 // checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
 // retry later. A child that is enrolled here was invited by an operator, so the number of such children is not limited.
-func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
+func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
 	count, recent := 0, 0
-	err := s.eachEpoch(v.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
+	err := s.eachEpoch(grant.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
 		count++
 		if at-registeredAt < int64(maxEpochBurst*time.Minute) {
 			recent++
@@ -85,23 +85,23 @@ func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
 	}
 	if count >= EpochsMax || recent >= maxEpochBurst {
 		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget,
-			v.Origin, count, recent, maxEpochBurst)
+			grant.Origin, count, recent, maxEpochBurst)
 	}
 	if count > 0 || enrolled {
 		return nil
 	}
-	return s.checkChildBudget(v.By)
+	return s.checkChildBudget(grant.By)
 }
 
 // checkChildBudget refuses another child of a site that has granted epochs to too many sites. Without this limit, a
 // county could invent any number of counties.
 func (s store) checkChildBudget(by identity.Site) error {
-	last, children := "", 0
-	err := s.each(bucketEpochs, nil, func(k, grant []byte) (bool, error) {
+	lastCounted, children := "", 0
+	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {
 		r := reader{b: k}
-		g := reader{b: grant, off: min(8, len(grant))}
-		if origin := r.str8("origin"); origin != last && len(grant) > 8 && readStatement(&g).By == by {
-			last, children = origin, children+1
+		grantReader := reader{b: value, off: min(8, len(value))}
+		if origin := r.str8("origin"); origin != lastCounted && len(value) > 8 && readStatement(&grantReader).By == by {
+			lastCounted, children = origin, children+1
 		}
 		return children < OriginsMax, nil
 	})
@@ -113,12 +113,12 @@ func (s store) checkChildBudget(by identity.Site) error {
 
 // beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
 // command's ID and time.
-func (s store) beginEpoch(o ownSite, at time.Time, id [16]byte) (ownSite, error) {
-	o.epoch = max(o.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
-	o.epochID = gmcrypto.SM3([]byte{hashEpochID}, id[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
-	if err := s.put(bucketEpochs, epochKey(o.origin, o.epoch, o.epochID),
+func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
+	own.epoch = max(own.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
+	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
+	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID),
 		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
-		return o, err
+		return own, err
 	}
-	return o, s.putOwnSite(o)
+	return own, s.putOwnSite(own)
 }

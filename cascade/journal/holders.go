@@ -42,20 +42,20 @@ func (s store) applyHeld(body []byte) error {
 	r := reader{b: body}
 	node := r.str8("node")
 	status := r.u8("what")
-	var list []*Run
+	var runs []*Run
 	for n := r.u16("runs"); n > 0 && r.err == nil; n-- {
 		run, err := s.run(wire.Class(r.u8("class")), r.u64("run"))
 		if err != nil {
 			return err
 		}
 		if run != nil && run.Sealed {
-			list = append(list, run)
+			runs = append(runs, run)
 		}
 	}
 	if err := r.end(); err != nil || node == "" {
 		return fmt.Errorf("held by %q: %w", node, err)
 	}
-	for _, run := range list {
+	for _, run := range runs {
 		holders := &run.Holders
 		if status == nextSegmentHeld {
 			holders = &run.Next.Holders

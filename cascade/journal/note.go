@@ -30,7 +30,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	r := reader{b: c.Body}
 	n := Note{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class")), Type: r.str8("type")}
 	n.What = r.take(len(r.b)-r.off, "what")
-	o, err := s.ownSite()
+	own, err := s.ownSite()
 	if err != nil {
 		return err
 	}
@@ -45,11 +45,11 @@ func (s store) applyNote(c *ledger.Command) error {
 	if err := rec.Check(); err != nil {
 		return fmt.Errorf("note: %w", err)
 	}
-	if !n.Class.Valid() || n.Origin == "" || o.origin != "" && o.origin != n.Origin {
-		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, o.origin)
+	if !n.Class.Valid() || n.Origin == "" || own.origin != "" && own.origin != n.Origin {
+		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, own.origin)
 	}
-	if o.epoch == 0 {
-		o, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID)
+	if own.epoch == 0 {
+		own, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID)
 		if err != nil {
 			return err
 		}
@@ -57,7 +57,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	records := []Record{rec}
 	e := &Entry{Outline: outline(records), plain: appendRecords(nil, records)}
 	e.Size = len(e.plain)
-	if err := s.appendOwn(o, n.Class, e, c.At.UnixNano()); err != nil {
+	if err := s.appendOwn(own, n.Class, e, c.At.UnixNano()); err != nil {
 		return err
 	}
 	return s.closeLargestRun()

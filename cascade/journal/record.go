@@ -43,8 +43,8 @@ type Part struct {
 // Withheld reports whether a relay has replaced the content with its hash.
 func (p *Part) Withheld() bool { return p.withheld != nil }
 
-// sum returns the digest of the part's salt and content.
-func (p *Part) sum() Hash {
+// digest returns the digest of the part's salt and content.
+func (p *Part) digest() Hash {
 	if p.withheld != nil {
 		return *p.withheld
 	}
@@ -176,8 +176,8 @@ func readRecord(r *reader, out *Record, parts []Part) []Part {
 func (r *Record) Withhold(tag Tag) {
 	for i := range r.Parts {
 		if p := &r.Parts[i]; p.Tag == tag && p.withheld == nil {
-			sum := p.sum()
-			*p = Part{Tag: tag, withheld: &sum}
+			digest := p.digest()
+			*p = Part{Tag: tag, withheld: &digest}
 		}
 	}
 }

@@ -16,7 +16,7 @@ func TestLeavesOfManyRecordsAreThoseOfEach(t *testing.T) {
 		if i%3 == 0 {
 			r.Withhold(Who)
 		}
-		what, who := r.Parts[0].sum(), r.Parts[1].sum()
+		what, who := r.Parts[0].digest(), r.Parts[1].digest()
 		want = append(want, gmcrypto.SM3(r.appendLeafHeader(nil), what[:], who[:]))
 	}
 	if !slices.Equal(Leaves(records), want) {

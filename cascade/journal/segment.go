@@ -242,10 +242,10 @@ func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 
 // subtractRanges returns the parts of l that no piece covers. The pieces must end at heads of the same chain as l; the
 // code that recorded them has ensured this.
-func subtractRanges(l Link, pieces Ends) (rest []Link) {
-	pieces = slices.Clone(pieces)
-	slices.SortFunc(pieces, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
-	for _, p := range pieces {
+func subtractRanges(l Link, covered Ends) (rest []Link) {
+	covered = slices.Clone(covered)
+	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
+	for _, p := range covered {
 		switch {
 		case p.Last < l.First:
 		case p.First > l.Last:

@@ -83,10 +83,10 @@ func readStatement(r *reader) (s Statement) {
 
 // Sign signs the statement with the key of the signer's site.
 func (s Statement) Sign(by Signer) (*Signed, error) {
-	sum := gmcrypto.SM3(s.bytes())
+	digest := gmcrypto.SM3(s.bytes())
 	for {
 		chain := by.Chain()
-		sig, err := by.Sign(labels[s.Kind], sum[:])
+		sig, err := by.Sign(labels[s.Kind], digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
@@ -119,8 +119,8 @@ func (s *Signed) Verify(trust Verifier) error {
 	if s.By != s.Origin && (s.Kind == Headed || !topology.Outranks(s.By, s.Origin)) {
 		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
-	sum := gmcrypto.SM3(s.bytes())
-	if err := peer.Key.Verify(labels[s.Kind], sum[:], s.Signature); err != nil {
+	digest := gmcrypto.SM3(s.bytes())
+	if err := peer.Key.Verify(labels[s.Kind], digest[:], s.Signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", s.By, err)
 	}
 	return nil
@@ -198,21 +198,21 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	if err := r.end(); err != nil {
 		return fmt.Errorf("vouch: %w", err)
 	}
-	for _, v := range list { // check all statements before writing any
-		if v.Kind == Granted && s.get(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head)) == nil {
-			if err := s.checkEpochBudget(v, at, enrolled); err != nil {
+	for _, signed := range list { // check all statements before writing any
+		if signed.Kind == Granted && s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
+			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {
 				return err
 			}
 		}
 	}
-	for _, v := range list {
-		if v.Kind == Granted {
-			if err := s.putEpoch(v, at); err != nil {
+	for _, signed := range list {
+		if signed.Kind == Granted {
+			if err := s.putEpoch(signed, at); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := s.putStatement(v); err != nil {
+		if err := s.putStatement(signed); err != nil {
 			return err
 		}
 	}
@@ -222,10 +222,10 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 // AttestBody returns the body of a KindAttest command.
 func AttestBody(list ...*Signed) []byte {
 	b := binary.BigEndian.AppendUint16(nil, uint16(len(list)))
-	for _, v := range list {
-		one := v.Encode()
-		b = binary.BigEndian.AppendUint32(b, uint32(len(one)))
-		b = append(b, one...)
+	for _, signed := range list {
+		encoded := signed.Encode()
+		b = binary.BigEndian.AppendUint32(b, uint32(len(encoded)))
+		b = append(b, encoded...)
 	}
 	return b
 }
@@ -234,40 +234,40 @@ func statementKeyPrefix(kind byte, l Lane) []byte { return append([]byte{kind}, 
 
 // encodeStored returns the storage format of a signed statement, which refers to its certificate chain by hash. It
 // stores the chain if it is new.
-func (s store) encodeStored(v *Signed) ([]byte, error) {
-	chain := encodeChain(v.Chain)
+func (s store) encodeStored(signed *Signed) ([]byte, error) {
+	chain := encodeChain(signed.Chain)
 	chainHash := gmcrypto.SM3(chain)
 	if s.get(bucketChains, chainHash[:]) == nil {
 		if err := s.put(bucketChains, chainHash[:], chain); err != nil {
 			return nil, err
 		}
 	}
-	return append(appendStr8(v.bytes(), string(v.Signature)), chainHash[:]...), nil
+	return append(appendStr8(signed.bytes(), string(signed.Signature)), chainHash[:]...), nil
 }
 
 func (s store) readStored(b []byte) (*Signed, error) {
 	r := reader{b: b}
-	v := &Signed{Statement: readStatement(&r)}
-	v.Signature = []byte(r.str8("signature"))
+	signed := &Signed{Statement: readStatement(&r)}
+	signed.Signature = []byte(r.str8("signature"))
 	chainHash := r.hash("chain")
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("a stored statement: %w", err)
 	}
 	c := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
-	v.Chain = readChain(&c)
+	signed.Chain = readChain(&c)
 	if err := c.end(); err != nil {
 		return nil, fmt.Errorf("certificates of a stored statement: %w", err)
 	}
-	return v, nil
+	return signed, nil
 }
 
-func (s store) putStatement(v *Signed) error {
-	row, err := s.encodeStored(v)
+func (s store) putStatement(signed *Signed) error {
+	row, err := s.encodeStored(signed)
 	if err != nil {
 		return err
 	}
-	prefix := statementKeyPrefix(v.Kind, v.Lane)
-	if err := s.put(bucketStatements, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), v.Seq),
+	prefix := statementKeyPrefix(signed.Kind, signed.Lane)
+	if err := s.put(bucketStatements, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), signed.Seq),
 		row); err != nil {
 		return err
 	}

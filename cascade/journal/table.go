@@ -180,12 +180,12 @@ func (s *LaneState) read(v []byte) error {
 	return nil
 }
 
-func (s store) putStream(l *LaneState) error {
-	v := appendEnds(appendEnds(make([]byte, 0, 199), l.Ends), l.Above)
-	for _, n := range []uint64{l.Shed, l.Bytes, uint64(l.At), l.Disputed} {
+func (s store) putStream(state *LaneState) error {
+	v := appendEnds(appendEnds(make([]byte, 0, 199), state.Ends), state.Above)
+	for _, n := range []uint64{state.Shed, state.Bytes, uint64(state.At), state.Disputed} {
 		v = binary.BigEndian.AppendUint64(v, n)
 	}
-	return s.put(bucketStreams, streamKey(l.Lane), appendFlag(v, l.Excused))
+	return s.put(bucketStreams, streamKey(state.Lane), appendFlag(v, state.Excused))
 }
 
 // ClassState holds the current positions in the journal of a class.

@@ -21,11 +21,11 @@ func SaltedPart(tag Tag, data []byte, salt Hash) Part {
 }
 
 // AddEpoch registers an epoch, with its grant if it has one.
-func (i Importer) AddEpoch(l EpochInfo, at int64) error {
-	if l.Grant != nil {
-		return i.s.putEpoch(l.Grant, at)
+func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
+	if epoch.Grant != nil {
+		return i.s.putEpoch(epoch.Grant, at)
 	}
-	return i.s.put(bucketEpochs, epochKey(l.Origin, l.Epoch, l.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
+	return i.s.put(bucketEpochs, epochKey(epoch.Origin, epoch.Epoch, epoch.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
 
 // Imported is a batch with its stream, sequence number and times. Life is the ID of the stream's epoch.

@@ -24,19 +24,19 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 	}
 	err = store{b}.each(bucketStreams, prefix, func(k, v []byte) (bool, error) {
 		r := reader{b: k}
-		l := &LaneState{Lane: readStream(&r, wire.Class(r.u8("class")))}
+		stream := &LaneState{Lane: readStream(&r, wire.Class(r.u8("class")))}
 		if err := r.end(); err != nil {
 			return false, fmt.Errorf("key of a stream: %w", err)
 		}
-		list = append(list, l)
-		if err := l.read(v); err != nil || !l.Ends.Twice() {
+		list = append(list, stream)
+		if err := stream.read(v); err != nil || !stream.Ends.Twice() {
 			return true, err
 		}
 		// Above tracks sequence numbers, so it counts a range only once where two branches overlap. Both branches are
 		// known to be delivered only when the whole class is.
-		c, err := ClassOf(b, l.Class)
+		c, err := ClassOf(b, stream.Class)
 		if err == nil && c.Above == c.Next {
-			l.Above = l.Ends
+			stream.Above = stream.Ends
 		}
 		return true, err
 	})
@@ -107,11 +107,11 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 	s := store{b}
 	var readErr error
 	err = s.eachEpoch(origin, func(epoch uint32, epochID Hash, _ int64, grant []byte) bool {
-		l := EpochInfo{Origin: origin, Epoch: epoch, Life: epochID}
+		info := EpochInfo{Origin: origin, Epoch: epoch, Life: epochID}
 		if len(grant) > 0 {
-			l.Grant, readErr = s.readStored(grant)
+			info.Grant, readErr = s.readStored(grant)
 		}
-		list = append(list, l)
+		list = append(list, info)
 		return readErr == nil
 	})
 	if err == nil {
@@ -139,8 +139,8 @@ func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, er
 func Statements(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
 	s := store{b}
 	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
-		one, err := s.readStored(v)
-		list = append(list, one)
+		signed, err := s.readStored(v)
+		list = append(list, signed)
 		return true, err
 	})
 	return list, err
@@ -272,9 +272,9 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, has
 	} else {
 		k, _ = runs.Prev()
 	}
-	lowest := uint64(0)
+	oldestRun := uint64(0)
 	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
-		lowest = binary.BigEndian.Uint64(k[1:])
+		oldestRun = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
 		for k, v := c.Seek(key); bytes.HasPrefix(k, key); k, v = c.Next() {
 			if Hash(v) == head {
@@ -286,7 +286,7 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, has
 	if err != nil {
 		return 0, false, err
 	}
-	return 0, lowest > 1 || lowest == 0 && state.Run > 1, nil
+	return 0, oldestRun > 1 || oldestRun == 0 && state.Run > 1, nil
 }
 
 // Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
