@@ -9,7 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Offer is a batch or a gap sent by a child. Seen is the hash of the receiver's [Ends] as the sender last saw them.
+// Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent. Seen is the
+// hash of the receiver's [Ends] (the ranges of the stream that it holds) as the sender last saw them.
 type Offer struct {
 	Entry
 	Seen Hash
@@ -79,6 +80,8 @@ type StreamEnds struct {
 	Ends
 }
 
+// applyAccept applies a KindAccept command. Its result, which DecodeAccepted reads, has one outcome byte per offer,
+// followed by the ends of each stream.
 func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	r := reader{b: body}
 	child, class := identity.Site(r.str8("child")), wire.Class(r.u8("class"))
@@ -100,7 +103,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("accept: offer %d: %w", len(offers), err)
 		}
-		// the proposer has checked the topology
+		// A child may deliver its own records and those of lower tiers, but never this site's. The proposer has already
+		// checked that the origin really is below the child.
 		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin {
 			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child,
 				e.Origin)
@@ -139,6 +143,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	return result, s.closeLargestRun()
 }
 
+// acceptOffer adds the offer to its stream if the stream accepts it. The epoch is checked only if the stream is new to
+// this site or the offer starts at sequence number 1.
 func (s store) acceptOffer(stream *LaneState, o *Offer, at int64) (Outcome, error) {
 	if stream.Halted() {
 		return OfferHalted, nil

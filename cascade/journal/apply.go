@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Command kinds of the journal table. The numbers are stored on disk and must not change.
+// Command kinds of the journal table. The numbers are stored on disk and must not change. The kinds from KindClose on
+// manage a run, which is a range of entries that is archived as one segment file; segment.go describes its lifecycle.
 const (
 	KindAppend   uint16 = 210 // appends a batch produced by this site
 	KindAccept   uint16 = 211 // accepts batches and gaps from a child
@@ -23,7 +24,8 @@ const (
 	KindNote   uint16 = 215
 	KindHalt   uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
 	KindResume uint16 = 217 // resumes a halted stream at an operator's request
-	// KindAttest for an enrolled child, once this site has granted epochs to OriginsMax sites
+	// KindGrant is like KindAttest, but grants an epoch to an enrolled child even if this site has already granted
+	// epochs to OriginsMax sites.
 	KindGrant     uint16 = 218
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
@@ -123,7 +125,7 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	if len(b)-r.off == outlineBytes && r.err == nil { // a batch without records; see Void
+	if len(b)-r.off == outlineBytes && r.err == nil { // a batch without records (see Void); its Size field holds the number of lost records
 		r.take(len(f.Root)+2, "nothing")
 		f.Lost = r.u32("lost")
 		return f, nil
@@ -162,10 +164,12 @@ func (a Answer) encode() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch), a.First)
 }
 
-// markRetention is how long the mark of an inactive process is kept. It exceeds the age up to which any spool is
-// trusted.
+// markRetention is how long the Mark (the last accepted batch number) of an inactive process is kept. It exceeds the
+// age up to which any spool is trusted.
 const markRetention = 13 * 30 * 24 * time.Hour
 
+// applyAppend appends one of this site's own batches, provided that its number is the next one expected from its
+// process. The site's first batch also begins its first epoch.
 func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	batch, err := DecodeFormed(c.Body)
 	if err != nil {
@@ -257,6 +261,7 @@ func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) erro
 // markRetention. Process IDs begin with the start time, so the oldest come first.
 func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
+	// This is the first batch of the process in this class. Delete up to four expired marks of the class.
 	if mark == 1 {
 		var expired [][]byte
 		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
@@ -343,6 +348,8 @@ func AboveBody(class wire.Class, before uint64, streams map[Lane]Ends) []byte {
 // in the next session.
 const PiecesMax = 16
 
+// applyParentProgress applies a KindAbove command. The Above fields of the class and of its streams record how much the
+// parent holds.
 func (s store) applyParentProgress(body []byte) error {
 	r := reader{b: body}
 	class, err := s.class(wire.Class(r.u8("class")))

@@ -58,6 +58,7 @@ func (c *Codec) Packed(e *Entry, s Sealer) ([]byte, error) {
 	return e.Packed(s)
 }
 
+// plain returns the encoded records of a batch, decrypted and decompressed.
 func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	if e.plain != nil {
 		return e.plain, nil

@@ -38,8 +38,8 @@ type Outline struct {
 	From, To int64 // earliest and latest event time
 	Level    uint8 // highest severity
 	Process  Process
-	Low      uint64 // Low and High bound the counters of the record IDs;
-	High     uint64 // both and Process are zero if the IDs come from several processes
+	Low      uint64 // lowest counter among the record IDs
+	High     uint64 // highest counter; Process, Low and High are zero if the IDs come from several processes
 }
 
 // Codec packs and unpacks batches; it holds the compressor's memory. Safe for concurrent use.
@@ -66,6 +66,8 @@ func NewCodec() (*Codec, error) {
 
 // Size returns the number of bytes that the record counts towards BatchBytesMax.
 func (r *Record) Size() int {
+	// The terms are the ID, event time, level, type length, type and part count. A part counts as its tag plus the
+	// larger of its two encodings: a hash, or a length, salt and content.
 	n := 16 + 8 + 1 + 1 + len(r.Type) + 1
 	for i := range r.Parts {
 		n += 1 + max(len(Hash{}), 4+saltBytes+len(r.Parts[i].Data))
@@ -78,6 +80,7 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	if len(records) == 0 || len(records) > BatchRecordsMax {
 		return nil, fmt.Errorf("forming a batch: %d records, want 1 to %d", len(records), BatchRecordsMax)
 	}
+	// A batch begins with a format byte and a 16-bit record count.
 	size := 3
 	for i := range records {
 		if err := records[i].Check(); err != nil {

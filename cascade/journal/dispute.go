@@ -17,7 +17,7 @@ import (
 // Halted reports whether the stream is disputed and has not been resumed, so that it accepts no entries.
 func (s *LaneState) Halted() bool { return s.Disputed > 0 && !s.Excused }
 
-// HaltBody returns the body of a KindHalt command. v is the origin's signed head that differs from the local one.
+// HaltBody returns the body of a KindHalt command. signed is the origin's signed head that differs from the local one.
 func HaltBody(signed *Signed) []byte { return signed.Encode() }
 
 func (s store) applyHalt(body []byte) error {
@@ -66,6 +66,7 @@ func (s store) applyResume(body []byte) error {
 	if !stream.Halted() {
 		return fmt.Errorf("resume: %s is not halted", l)
 	}
+	// Disputed stays set, so the dispute remains on record.
 	stream.Excused = true
 	return s.putStream(stream)
 }

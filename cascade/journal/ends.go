@@ -25,7 +25,8 @@ type Link struct {
 // Records returns the number of sequence numbers that the link spans.
 func (l Link) Records() uint64 { return l.Last - l.First + 1 }
 
-// Ends lists the branches of one stream that a site holds, ordered by their first sequence number.
+// Ends lists the branches of one stream that a site holds, ordered by their first sequence number. A branch is an
+// unbroken range of the stream's hash chain.
 type Ends []Link
 
 // Hash returns a digest of the ends, which through their heads covers all records in the branches.
@@ -89,6 +90,7 @@ func (e Ends) With(l Link) Ends {
 			l.First, l.Before = p.First, p.Before
 		case l.Last+1 == p.First && l.After == p.Before:
 			l.Last, l.After = p.Last, p.After
+		// l covers p, so p is left out.
 		case l.First <= p.First && p.Last <= l.Last:
 		default:
 			out = append(out, p)

@@ -13,7 +13,7 @@ import (
 // Limits that bound the stored state, however many epochs and sites a malicious child invents.
 const (
 	EpochsMax     = 256 // epochs per origin
-	maxEpochBurst = 8   // epochs per origin within the same number of minutes
+	maxEpochBurst = 8   // epochs that one origin may register within maxEpochBurst minutes
 	OriginsMax    = 256 // origins to which one site has granted epochs; not enforced at that site itself
 )
 
@@ -46,8 +46,9 @@ func (s store) eachEpoch(
 	})
 }
 
-// checkEpoch reports whether the epoch of l is registered, and whether a range of the stream may begin with the given
-// sequence number and head.
+// checkEpoch reports whether the stream's epoch is registered, and whether a range of the stream may begin at sequence
+// number first, after the head (chain hash) before. Only a range that begins at 1 is checked: before must then be the
+// genesis hash of the epoch.
 func (s store) checkEpoch(stream Lane, first uint64, before Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
@@ -99,6 +100,8 @@ func (s store) checkChildBudget(by identity.Site) error {
 	lastCounted, children := "", 0
 	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {
 		r := reader{b: k}
+		// The value is an 8-byte registration time, followed by the grant if there is one. Keys are sorted by origin,
+		// so each origin is counted once.
 		grantReader := reader{b: value, off: min(8, len(value))}
 		if origin := r.str8("origin"); origin != lastCounted && len(value) > 8 && readStatement(&grantReader).By == by {
 			lastCounted, children = origin, children+1
@@ -114,6 +117,8 @@ func (s store) checkChildBudget(by identity.Site) error {
 // beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
 // command's ID and time.
 func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
+	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
+	// higher.
 	own.epoch = max(own.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
 	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
 	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID),

@@ -62,6 +62,7 @@ func (s store) applyHeld(body []byte) error {
 		}
 		i := slices.Index(*holders, node)
 		switch {
+		// No trimmed segment has been announced for this run.
 		case status == nextSegmentHeld && !run.Next.Any():
 			continue
 		case status != segmentLost && i < 0 && len(*holders) < holdersMax:
@@ -90,6 +91,8 @@ func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte
 	return appendStretches(append(append(appendRunRef(nil, r), segment[:]...), byte(voters)), stretches)
 }
 
+// trim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
+// KindTrimmed makes it the run's segment. A run that an operator has placed on hold (run.Held) cannot be trimmed.
 func (s store) trim(kind uint16, run *Run, r *reader) error {
 	switch segment := r.hash("segment"); {
 	case run.Held:
@@ -117,7 +120,8 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 	}
 }
 
-// countShed counts as shed the records of the trimmed ranges that the parent does not hold.
+// countShed adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
+// parent does not hold.
 func (s store) countShed(list []Stretch) error {
 	for _, stretch := range list {
 		stream, err := s.streamState(stretch.Lane)

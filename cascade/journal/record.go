@@ -43,7 +43,7 @@ type Part struct {
 // Withheld reports whether a relay has replaced the content with its hash.
 func (p *Part) Withheld() bool { return p.withheld != nil }
 
-// digest returns the digest of the part's salt and content.
+// digest returns the hash of the part's salt and content.
 func (p *Part) digest() Hash {
 	if p.withheld != nil {
 		return *p.withheld

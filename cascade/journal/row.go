@@ -94,7 +94,8 @@ const (
 
 	reasonBytesMax  = 200
 	sealOverheadMax = 512 // bytes that encryption may add
-	outlineBytes    = 32 + 2 + 4 + 8 + 8 + 1 + ProcessBytes + 6 + 6
+	// outlineBytes is the size of an encoded Outline: Root, Records, Size, From, To, Level, Process, Low and High.
+	outlineBytes = 32 + 2 + 4 + 8 + 8 + 1 + ProcessBytes + 6 + 6
 )
 
 func appendOutline(b []byte, o *Outline) []byte {
@@ -105,6 +106,7 @@ func appendOutline(b []byte, o *Outline) []byte {
 	b = binary.BigEndian.AppendUint64(b, uint64(o.To))
 	b = append(b, o.Level)
 	b = append(b, o.Process[:]...)
+	// Low and High have 48 bits each, and are packed into 12 bytes.
 	b = binary.BigEndian.AppendUint64(b, o.Low<<16|o.High>>32)
 	return binary.BigEndian.AppendUint32(b, uint32(o.High))
 }
@@ -114,6 +116,7 @@ func readOutline(r *reader) (o Outline) {
 	o.Records, o.Size = int(r.u16("records")), int(r.u32("size"))
 	o.From, o.To, o.Level = int64(r.u64("from")), int64(r.u64("to")), r.u8("level")
 	copy(o.Process[:], r.take(ProcessBytes, "process"))
+	// These 8 bytes hold the 48 bits of Low and the top 16 bits of High. The rest of High follows.
 	n := r.u64("ids")
 	o.Low, o.High = n>>16, n&0xffff<<32|uint64(r.u32("ids"))
 	if r.err == nil && (o.Records == 0 || o.Records > BatchRecordsMax || o.Size > BatchBytesMax) {
@@ -148,6 +151,7 @@ func readGap(r *reader) (records int, g *Gap) {
 // their records in 32 bits.
 const GapRecordsMax = RunRecordsMax
 
+// appendStream appends the stream's origin and epoch. The class is not included.
 func appendStream(b []byte, l Lane) []byte {
 	b = appendStr8(b, string(l.Origin))
 	return binary.BigEndian.AppendUint32(b, l.Epoch)

@@ -12,7 +12,7 @@ import (
 // Limits at which a run is closed. They depend only on replicated state, so a run closes at the same entry on every
 // node.
 const (
-	RunRecordsMax = 131_072 // a gap counts as one record, so that claims of large losses cannot close a run each
+	RunRecordsMax = 131_072 // a gap counts as one record; otherwise every claim of a large loss would close a run
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
 	openBytesMax  = 96 << 20 // all open runs together; the largest closes first
@@ -33,7 +33,8 @@ type Run struct {
 	Closed  bool
 	Dropped bool // its entries were removed from the state and exist only in the segment
 	Expired bool // the segment may be deleted too
-	Held    bool // an operator has placed a hold: it may neither expire nor be shed
+	Held    bool // an operator has placed a hold, so the run may neither expire nor be discarded; unrelated to Holders
+	// Sealed is set once the run has been written to a segment file.
 	Sealed  bool
 	Segment Hash     // digest of the segment's file
 	Size    uint64   // of the segment's file
@@ -82,6 +83,7 @@ const (
 )
 
 func (r *Run) flags() (f byte) {
+	// The order matches the flag constants.
 	for i, set := range []bool{r.Closed, r.Dropped, r.Expired, r.Held, r.Sealed} {
 		if set {
 			f |= 1 << i
@@ -186,6 +188,7 @@ func (s store) addEntry(e *Entry, at int64) error {
 	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
 	after := e.After()
+	// The index maps the stream, last sequence number and position of the entry to the chain's head after it.
 	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
 	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, after[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)

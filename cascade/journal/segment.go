@@ -71,7 +71,8 @@ type Stretch struct {
 }
 
 // ShedBody returns the body of a KindShed command, with which a site discards a run for the given reason. stretches
-// must list the run's whole content. Records that the parent does not hold become gaps.
+// must list the run's whole content. Records that the parent does not hold become gaps, which are placeholders that
+// keep the hash chain unbroken.
 func ShedBody(r RunRef, by identity.Site, reason string, stretches []Stretch) []byte {
 	b := appendStr8(appendRunRef(nil, r), string(by))
 	b = appendStr8(b, reason[:min(len(reason), reasonBytesMax)])
@@ -127,6 +128,7 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 		if err := r.end(); err != nil {
 			return fmt.Errorf("sealed: %w", err)
 		}
+		// A different segment cannot replace one that a majority holds, or that is the only copy of the records.
 		if run.Sealed && run.Segment != segment && (run.Dropped || len(run.Holders) > voters/2) {
 			return fmt.Errorf("%s has a segment already: %x", ref, run.Segment)
 		}
@@ -186,6 +188,7 @@ func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 		return fmt.Errorf(
 			"its newest record is %d days old; T/DSAG 003-2025 §6.2 c wants history and logs kept for 6 months",
 			(at-run.Newest)/int64(24*time.Hour))
+	// The parent holds all records before position class.Above.
 	case !top && class.Above < run.End():
 		return errors.New("the parent does not have all of it yet")
 	}
@@ -240,13 +243,14 @@ func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 	return nil
 }
 
-// subtractRanges returns the parts of l that no piece covers. The pieces must end at heads of the same chain as l; the
-// code that recorded them has ensured this.
+// subtractRanges returns the parts of l that lie outside the covered ranges. Those ranges must end at heads of the same
+// chain as l; the code that recorded them has ensured this.
 func subtractRanges(l Link, covered Ends) (rest []Link) {
 	covered = slices.Clone(covered)
 	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
 	for _, p := range covered {
 		switch {
+		// p ends before the remaining part of l.
 		case p.Last < l.First:
 		case p.First > l.Last:
 			return append(rest, l)

@@ -29,8 +29,8 @@ var labels = map[byte]gmcrypto.Label{
 	Receipts: "fengsui receipt v1",
 }
 
-// Statement is a claim that a site signs about a stream. A head covers all records before it, so one signature covers
-// them all.
+// Statement is a claim that a site signs about a stream. A head (the hash of the stream's chain at a sequence number)
+// covers all records before it, so one signature covers them all.
 type Statement struct {
 	Kind byte
 	By   identity.Site // the signer
@@ -90,7 +90,7 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
-		// otherwise the site's key changed between Chain and Sign, so retry
+		// If the chain differs, the site's key changed between Chain and Sign, and the loop signs again.
 		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) {
 			return &Signed{Statement: s, Signature: sig, Chain: chain}, nil
 		}
@@ -116,6 +116,7 @@ func (s *Signed) Verify(trust Verifier) error {
 	if peer.Role != identity.RoleSite || peer.Site != s.By {
 		return fmt.Errorf("signed by %s (%s), not by %s", peer.Site, peer.Role, s.By)
 	}
+	// Only the origin may sign a head. A site of a higher tier may also sign grants and receipts.
 	if s.By != s.Origin && (s.Kind == Headed || !topology.Outranks(s.By, s.Origin)) {
 		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
@@ -184,7 +185,7 @@ func DecodeSigned(b []byte) (*Signed, error) {
 const maxStatementsPerStream = 16
 
 // applyAttest stores signed statements, which the proposer has already verified. Each certificate chain is stored only
-// once.
+// once. enrolled exempts the grants from the OriginsMax limit.
 func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
@@ -261,6 +262,8 @@ func (s store) readStored(b []byte) (*Signed, error) {
 	return signed, nil
 }
 
+// putStatement stores a signed head or a receipt. If the stream then has more than maxStatementsPerStream of that kind,
+// it deletes the one with the lowest sequence number.
 func (s store) putStatement(signed *Signed) error {
 	row, err := s.encodeStored(signed)
 	if err != nil {

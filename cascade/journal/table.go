@@ -110,12 +110,12 @@ func (s store) putOwnSite(o ownSite) error {
 	return nil
 }
 
-// LaneState is a site's state for one stream.
+// LaneState is a site's state for one stream. The embedded Lane identifies the stream.
 type LaneState struct {
 	Lane
-	Ends  Ends   // branches held at this site
+	Ends  Ends   // branches (unbroken ranges of the stream) held at this site
 	Above Ends   // ranges of them that the parent holds
-	Shed  uint64 // records in gaps
+	Shed  uint64 // records that were discarded and replaced by gaps
 	Bytes uint64 // encrypted bytes accepted
 	At    int64  // when the last entry was accepted
 

@@ -65,6 +65,8 @@ func (i Importer) Add(b Imported, sealer Sealer) error {
 	if !b.Delivered {
 		return i.s.putStream(stream)
 	}
+	// The Above fields record how much the parent holds. The position in the class advances only if all earlier entries
+	// were delivered too.
 	stream.Above = stream.Ends
 	class, err := i.s.class(b.Class)
 	if err != nil {

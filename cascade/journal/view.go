@@ -29,11 +29,12 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 			return false, fmt.Errorf("key of a stream: %w", err)
 		}
 		list = append(list, stream)
+		// Twice reports whether branches of the stream overlap.
 		if err := stream.read(v); err != nil || !stream.Ends.Twice() {
 			return true, err
 		}
-		// Above tracks sequence numbers, so it counts a range only once where two branches overlap. Both branches are
-		// known to be delivered only when the whole class is.
+		// Above, the ranges that the parent holds, tracks sequence numbers, so it counts a range only once where two
+		// branches overlap. Both branches are known to be delivered only when the whole class is.
 		c, err := ClassOf(b, stream.Class)
 		if err == nil && c.Above == c.Next {
 			stream.Above = stream.Ends
@@ -58,8 +59,8 @@ func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
 	return list, err
 }
 
-// Runs returns the runs of a class from the given number on, oldest first. It includes expired runs, of which only the
-// metadata is left.
+// Runs returns the runs of a class from the given number on, oldest first. A run is a range of entries that is archived
+// as one segment file. The list includes expired runs, of which only the metadata is left.
 func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err error) {
 	if b == nil || b.Bucket(bucketRuns) == nil {
 		return nil, nil
@@ -169,7 +170,8 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 type Page struct {
 	Entries []*Entry
 	Next    uint64 // position at which to continue
-	// set if the next entries are archived: read them from this run's segment, or skip the run if it has expired
+	// Away is set if the next entries are archived. Read them from this run's segment, or skip the run if it has
+	// expired.
 	Away *Run
 	End  bool // there are currently no more entries
 }
@@ -286,6 +288,8 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, has
 	if err != nil {
 		return 0, false, err
 	}
+	// Run numbers start at 1. Some runs are archived if the oldest one in the state is a later one, or if none is in
+	// the state although some have closed.
 	return 0, oldestRun > 1 || oldestRun == 0 && state.Run > 1, nil
 }
 
@@ -302,6 +306,7 @@ func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
 		entries := data.Bucket(run)
 		c := entries.Cursor()
 		for k, _ := c.Seek(headKey(l, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
+			// After the prefix, the key holds the entry's last sequence number and then its position.
 			position := binary.BigEndian.Uint64(k[len(streamPrefix)+8:])
 			e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
 			if err != nil || e.First > seq+1 {
