@@ -112,11 +112,11 @@ func (f *frameReader) hash() (h journal.Hash) {
 // verifier is the state of Verify.
 type verifier struct {
 	Report
-	trust  journal.Verifier
-	signed map[journal.Lane][]*journal.Signed // heads and receipts not yet matched to an entry
-	grants map[journal.Hash]*journal.Signed
-	sum    hash.Hash
-	ended  bool
+	trust     journal.Verifier
+	unmatched map[journal.Lane][]*journal.Signed // heads and receipts not yet matched to an entry
+	grants    map[journal.Hash]*journal.Signed
+	digest    hash.Hash
+	ended     bool
 }
 
 // Verify reads and verifies a whole export file. All signatures must lead to root. If root is nil, the file's own root
@@ -124,41 +124,41 @@ type verifier struct {
 func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	in := bufio.NewReaderSize(r, 256<<10)
 	if start, err := in.ReadSlice('\n'); err != nil || string(start) != magic {
-		var number int
-		if _, err := fmt.Sscanf(string(start), "fengsui export v%d\n", &number); err == nil && number > 1 {
+		var version int
+		if _, err := fmt.Sscanf(string(start), "fengsui export v%d\n", &version); err == nil && version > 1 {
 			return nil, fmt.Errorf("the export has format %d and was written by a newer release; this program reads up to format 1: install the newer release",
-				number)
+				version)
 		}
 		return nil, errors.New("not a ledger export, or from a different version")
 	}
 	v := &verifier{
-		signed: map[journal.Lane][]*journal.Signed{},
-		grants: map[journal.Hash]*journal.Signed{},
-		sum:    gmcrypto.NewSM3(),
+		unmatched: map[journal.Lane][]*journal.Signed{},
+		grants:    map[journal.Hash]*journal.Signed{},
+		digest:    gmcrypto.NewSM3(),
 	}
 	if root != nil {
 		v.trust, v.Root = identity.NewPinned(*root), *root
 	}
 	for {
-		var head [5]byte
-		if _, err := io.ReadFull(in, head[:]); errors.Is(err, io.EOF) {
+		var header [5]byte
+		if _, err := io.ReadFull(in, header[:]); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return nil, fmt.Errorf("the export is cut short: %w", err)
 		}
-		size := binary.BigEndian.Uint32(head[1:])
+		size := binary.BigEndian.Uint32(header[1:])
 		if size > frameBytesMax || v.ended {
-			return nil, fmt.Errorf("the export is damaged: a frame of kind %d, %d bytes", head[0], size)
+			return nil, fmt.Errorf("the export is damaged: a frame of kind %d, %d bytes", header[0], size)
 		}
 		content := make([]byte, size)
 		if _, err := io.ReadFull(in, content); err != nil {
 			return nil, fmt.Errorf("the export is cut short: %w", err)
 		}
-		if err := v.verifyFrame(head[0], content); err != nil {
+		if err := v.verifyFrame(header[0], content); err != nil {
 			return nil, err
 		}
-		v.sum.Write(head[:])
-		v.sum.Write(content)
+		v.digest.Write(header[:])
+		v.digest.Write(content)
 	}
 	if !v.ended {
 		return nil, errors.New("the export is cut short: it has no end")
@@ -173,13 +173,13 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	case frameFrom:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
 	case frameStream:
-		l := &StreamReport{
+		stream := &StreamReport{
 			Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
 		}
 		for n := f.u8(); n > 0 && !f.bad; n-- {
-			l.epochIDs = append(l.epochIDs, f.hash())
+			stream.epochIDs = append(stream.epochIDs, f.hash())
 		}
-		v.Lanes = append(v.Lanes, l)
+		v.Lanes = append(v.Lanes, stream)
 		if len(v.Lanes) > streamsMax {
 			return fmt.Errorf("the export lists more than %d streams", streamsMax)
 		}
@@ -197,7 +197,7 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries,
 				records, v.Entries, v.Records)
 		}
-		if have := v.sum.Sum(nil); !f.bad && journal.Hash(have) != sum {
+		if have := v.digest.Sum(nil); !f.bad && journal.Hash(have) != sum {
 			return errors.New("the export was changed outside its records")
 		}
 		v.ended = true
@@ -235,7 +235,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 		v.grants[s.Head] = s
 		return nil
 	}
-	v.signed[s.Lane] = append(v.signed[s.Lane], s)
+	v.unmatched[s.Lane] = append(v.unmatched[s.Lane], s)
 	return nil
 }
 
@@ -248,7 +248,7 @@ func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 }
 
 func (v *verifier) verifyBatch(f *frameReader) error {
-	l, err := v.readStream(f)
+	stream, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
@@ -266,14 +266,14 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	var unreadable *journal.RecordError
 	if errors.As(err, &unreadable) {
 		return &Fault{
-			Lane: l.Lane,
+			Lane: stream.Lane,
 			Seq:  first + uint64(unreadable.Index),
 			What: "it was changed: " + unreadable.Err.Error(),
 		}
 	}
 	if err != nil || len(records) != len(leaves) {
 		return &Fault{
-			Lane: l.Lane,
+			Lane: stream.Lane,
 			Seq:  first,
 			What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records),
 				len(leaves), err),
@@ -281,22 +281,22 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	}
 	for i, leaf := range journal.Leaves(records) {
 		if leaf != leaves[i] {
-			return &Fault{Lane: l.Lane, Seq: first + uint64(i), ID: records[i].ID, What: "it was changed"}
+			return &Fault{Lane: stream.Lane, Seq: first + uint64(i), ID: records[i].ID, What: "it was changed"}
 		}
 		for j := range records[i].Parts {
 			if records[i].Parts[j].Withheld() {
-				l.Withheld++
+				stream.Withheld++
 			}
 		}
 	}
 	after := journal.Next(before, first, len(leaves), ingest, journal.RootOf(leaves))
-	l.Records += uint64(len(leaves))
+	stream.Records += uint64(len(leaves))
 	v.Records += uint64(len(leaves))
-	return v.addLink(l, journal.Link{First: first, Before: before, Last: first + uint64(len(leaves)) - 1, After: after})
+	return v.addLink(stream, journal.Link{First: first, Before: before, Last: first + uint64(len(leaves)) - 1, After: after})
 }
 
 func (v *verifier) verifyGap(f *frameReader) error {
-	l, err := v.readStream(f)
+	stream, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
@@ -307,46 +307,46 @@ func (v *verifier) verifyGap(f *frameReader) error {
 	if f.bad || records == 0 {
 		return errShort
 	}
-	l.GivenUp += uint64(records)
-	return v.addLink(l, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
+	stream.GivenUp += uint64(records)
+	return v.addLink(stream, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
 }
 
 // addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
-func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
+func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 	v.Entries++
-	at := slices.IndexFunc(l.ends, func(e branchEnd) bool { return e.seq+1 == link.First && e.head == link.Before })
+	at := slices.IndexFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First && e.head == link.Before })
 	switch {
 	case at >= 0:
-		l.ends[at] = branchEnd{link.Last, link.After}
+		stream.ends[at] = branchEnd{link.Last, link.After}
 	case link.First == 1:
-		if !slices.ContainsFunc(l.epochIDs, func(epochID journal.Hash) bool {
-			return journal.Genesis(l.Origin, l.Epoch, l.Class, epochID) == link.Before
+		if !slices.ContainsFunc(stream.epochIDs, func(epochID journal.Hash) bool {
+			return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
 		}) {
-			return &Fault{Lane: l.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
+			return &Fault{Lane: stream.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
 		}
-		l.ends = append(l.ends, branchEnd{link.Last, link.After})
+		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
 	default:
-		if slices.ContainsFunc(l.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
+		if slices.ContainsFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
 			return &Fault{
-				Lane: l.Lane,
+				Lane: stream.Lane,
 				Seq:  link.First,
 				What: "the batch that begins here does not follow from the one before: one of the two was changed",
 			}
 		}
-		l.ends = append(l.ends, branchEnd{link.Last, link.After})
+		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
 	}
-	if l.First == 0 || link.First < l.First {
-		l.First = link.First
+	if stream.First == 0 || link.First < stream.First {
+		stream.First = link.First
 	}
-	l.Last = max(l.Last, link.Last)
-	v.signed[l.Lane] = slices.DeleteFunc(v.signed[l.Lane], func(s *journal.Signed) bool {
+	stream.Last = max(stream.Last, link.Last)
+	v.unmatched[stream.Lane] = slices.DeleteFunc(v.unmatched[stream.Lane], func(s *journal.Signed) bool {
 		if s.Seq != link.Last || s.Head != link.After {
 			return false
 		}
 		if s.Kind == journal.Headed {
-			l.Signed = max(l.Signed, s.Seq)
+			stream.Signed = max(stream.Signed, s.Seq)
 		} else {
-			l.Receipts = append(l.Receipts, Receipt{s.By, s.Seq, time.Unix(0, s.At).UTC()})
+			stream.Receipts = append(stream.Receipts, Receipt{s.By, s.Seq, time.Unix(0, s.At).UTC()})
 		}
 		return true
 	})
@@ -355,25 +355,25 @@ func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
 
 // finish checks the signed statements that matched no entry, and completes the report.
 func (v *verifier) finish() (*Report, error) {
-	for _, l := range v.Lanes {
-		for _, s := range v.signed[l.Lane] {
+	for _, stream := range v.Lanes {
+		for _, s := range v.unmatched[stream.Lane] {
 			// with several branches, each has its own signed heads
-			if s.Seq >= l.First && s.Seq <= l.Last && len(l.ends) < 2 {
+			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.ends) < 2 {
 				return nil, &Fault{
-					Lane: l.Lane,
+					Lane: stream.Lane,
 					Seq:  s.Seq,
 					What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed",
 						s.By),
 				}
 			}
 		}
-		for _, epochID := range l.epochIDs {
-			if g := v.grants[epochID]; g != nil && (g.Origin != l.Origin || g.Epoch != l.Epoch) {
-				return nil, &Fault{Lane: l.Lane, What: "its grant is for another life"}
+		for _, epochID := range stream.epochIDs {
+			if g := v.grants[epochID]; g != nil && (g.Origin != stream.Origin || g.Epoch != stream.Epoch) {
+				return nil, &Fault{Lane: stream.Lane, What: "its grant is for another life"}
 			}
 		}
-		l.Whole = l.First == 1 && len(l.ends) == 1
-		slices.SortFunc(l.Receipts, func(a, b Receipt) int {
+		stream.Whole = stream.First == 1 && len(stream.ends) == 1
+		slices.SortFunc(stream.Receipts, func(a, b Receipt) int {
 			return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq))
 		})
 	}

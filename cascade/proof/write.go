@@ -35,7 +35,7 @@ type Stream struct {
 // Writer writes one file.
 type Writer struct {
 	out         *bufio.Writer
-	sum         hash.Hash // digest of all frames before the end frame
+	digest      hash.Hash // digest of all frames before the end frame
 	streamIndex map[journal.Lane]uint32
 	entries     uint64
 	records     uint64
@@ -43,42 +43,42 @@ type Writer struct {
 
 // NewWriter starts an export file of the given site, and writes the streams and their signed statements.
 func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) (*Writer, error) {
-	e := &Writer{out: bufio.NewWriterSize(w, 256<<10), sum: gmcrypto.NewSM3(), streamIndex: map[journal.Lane]uint32{}}
-	if _, err := e.out.WriteString(magic); err != nil {
+	writer := &Writer{out: bufio.NewWriterSize(w, 256<<10), digest: gmcrypto.NewSM3(), streamIndex: map[journal.Lane]uint32{}}
+	if _, err := writer.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)
 	}
-	if err := e.writeFrame(frameFrom,
+	if err := writer.writeFrame(frameFrom,
 		binary.BigEndian.AppendUint64(appendStr8(nil, string(site)), uint64(at.UnixNano()))); err != nil {
 		return nil, err
 	}
-	for i, l := range streams {
-		e.streamIndex[l.Lane] = uint32(i)
-		b := binary.BigEndian.AppendUint32(appendStr8(nil, string(l.Origin)), l.Epoch)
-		b = append(b, byte(l.Class), byte(min(len(l.Lives), 255)))
-		for _, epochID := range l.Lives[:min(len(l.Lives), 255)] {
+	for i, stream := range streams {
+		writer.streamIndex[stream.Lane] = uint32(i)
+		b := binary.BigEndian.AppendUint32(appendStr8(nil, string(stream.Origin)), stream.Epoch)
+		b = append(b, byte(stream.Class), byte(min(len(stream.Lives), 255)))
+		for _, epochID := range stream.Lives[:min(len(stream.Lives), 255)] {
 			b = append(b, epochID[:]...)
 		}
-		if err := e.writeFrame(frameStream, b); err != nil {
+		if err := writer.writeFrame(frameStream, b); err != nil {
 			return nil, err
 		}
 	}
-	for _, l := range streams {
-		for _, s := range l.Signed {
-			if err := e.writeFrame(frameSign, s.Encode()); err != nil {
+	for _, stream := range streams {
+		for _, s := range stream.Signed {
+			if err := writer.writeFrame(frameSign, s.Encode()); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return e, nil
+	return writer, nil
 }
 
 func appendStr8(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
 
 func (w *Writer) writeFrame(kind byte, content []byte) error {
-	head := binary.BigEndian.AppendUint32([]byte{kind}, uint32(len(content)))
-	w.sum.Write(head)
-	w.sum.Write(content)
-	if _, err := w.out.Write(head); err != nil {
+	header := binary.BigEndian.AppendUint32([]byte{kind}, uint32(len(content)))
+	w.digest.Write(header)
+	w.digest.Write(content)
+	if _, err := w.out.Write(header); err != nil {
 		return fmt.Errorf("writing the export: %w", err)
 	}
 	if _, err := w.out.Write(content); err != nil {
@@ -128,7 +128,7 @@ func (w *Writer) Gap(e *journal.Entry) error {
 // Close writes the end frame and flushes the file. Without that frame, Verify rejects the file as truncated.
 func (w *Writer) Close() error {
 	b := binary.BigEndian.AppendUint64(nil, w.entries)
-	if err := w.writeFrame(frameEnd, w.sum.Sum(binary.BigEndian.AppendUint64(b, w.records))); err != nil {
+	if err := w.writeFrame(frameEnd, w.digest.Sum(binary.BigEndian.AppendUint64(b, w.records))); err != nil {
 		return err
 	}
 	if err := w.out.Flush(); err != nil {
