@@ -34,7 +34,8 @@ type Report struct {
 	Lanes   []*StreamReport
 }
 
-// StreamReport describes the verified content of one stream.
+// StreamReport describes the verified content of one stream: the hash chain of one origin's records of one class in one
+// epoch. The embedded Lane identifies the stream.
 type StreamReport struct {
 	journal.Lane
 	First, Last uint64 // range of sequence numbers in the file
@@ -55,6 +56,7 @@ type Receipt struct {
 	At  time.Time
 }
 
+// branchEnd is the last sequence number of an unbroken range of a stream, with the chain's hash (head) at that point.
 type branchEnd struct {
 	seq  uint64
 	head journal.Hash
@@ -91,6 +93,7 @@ type frameReader struct {
 func (f *frameReader) take(n int) []byte {
 	if f.bad || n > len(f.b) {
 		f.bad = true
+		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check bad later.
 		return make([]byte, max(min(n, 64), 8))
 	}
 	v := f.b[:n]
@@ -217,6 +220,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 	if err != nil {
 		return fmt.Errorf("the export is damaged: %w", err)
 	}
+	// The caller gave no root, so trust the topmost certificate of the first statement.
 	if v.trust == nil {
 		if len(s.Chain) == 0 {
 			return &Fault{Lane: s.Lane, What: "a statement without certificates"}
@@ -326,6 +330,8 @@ func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 		}
 		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
 	default:
+		// The link may start a new branch, unless its sequence number continues an existing branch with a different
+		// head.
 		if slices.ContainsFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
 			return &Fault{
 				Lane: stream.Lane,
@@ -357,7 +363,8 @@ func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 func (v *verifier) finish() (*Report, error) {
 	for _, stream := range v.Lanes {
 		for _, s := range v.unmatched[stream.Lane] {
-			// with several branches, each has its own signed heads
+			// An unmatched statement within the file's range means that the chain was changed. The exception is a
+			// stream with several branches, because each branch has its own signed heads.
 			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.ends) < 2 {
 				return nil, &Fault{
 					Lane: stream.Lane,

@@ -25,7 +25,8 @@ const (
 	frameEnd    = 'E'
 )
 
-// Stream is the header that a file has for a stream before any records.
+// Stream is the header of one stream in an export file. All headers precede the records. The embedded Lane identifies
+// the stream.
 type Stream struct {
 	journal.Lane
 	Lives  []journal.Hash    // IDs of the epochs with which the stream may begin
