@@ -112,6 +112,7 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	}
 	r := &Report{Digest: gmcrypto.SM3(sums), Files: files}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
+		// Remove each file's line from sums. Any line that remains belongs to a missing file.
 		before, after, listed := bytes.Cut(sums, sumLine(name, files[name]))
 		if !listed {
 			return nil, fmt.Errorf("%s was changed or added: its digest is not in %s", name, sumsFile)
@@ -160,7 +161,7 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	remaining := uint64(BytesMax)
 	for _, f := range z.File {
-		// with duplicate names, another program might show the other file
+		// Duplicate names are refused, because another program might show a file other than the one verified here.
 		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
 			return nil, fmt.Errorf("%.80q appears twice, or is not a regular file", f.Name)
 		}
