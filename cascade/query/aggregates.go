@@ -14,18 +14,18 @@ import (
 
 // ValueLimit returns how many of its most frequent values a site reports, so that the overall top k can be found among
 // them.
-func ValueLimit(f *wire.Figure) int {
+func ValueLimit(spec *wire.Figure) int {
 	switch {
-	case len(f.GetOnly()) > 0:
-		return len(f.GetOnly())
-	case f.GetLeast() > 0:
+	case len(spec.GetOnly()) > 0:
+		return len(spec.GetOnly())
+	case spec.GetLeast() > 0:
 		return wire.AggregateValuesMax
 	}
-	return min(max(100, 10*int(f.GetTop())), wire.AggregateValuesMax)
+	return min(max(100, 10*int(spec.GetTop())), wire.AggregateValuesMax)
 }
 
 // mergeAggregates adds up the aggregates that sites have computed.
-func mergeAggregates(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
+func mergeAggregates(spec *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	out := &wire.Figures{}
 	steps := map[int64]uint64{}
 	for _, p := range parts {
@@ -38,15 +38,15 @@ func mergeAggregates(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	}
 	slices.SortFunc(out.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
 	out.Steps = out.Steps[max(0, len(out.Steps)-wire.AggregateStepsMax):]
-	if f.GetField() != "" {
-		mergeValues(f, out, parts)
+	if spec.GetField() != "" {
+		mergeValues(spec, out, parts)
 	}
 	return out
 }
 
 // mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it.
 // Each part that omits the value may have up to its Rest further matches, which are added to More.
-func mergeValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
+func mergeValues(spec *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 	byValue := map[string]*wire.Value{}
 	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
 	for _, p := range parts {
@@ -63,33 +63,33 @@ func mergeValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 	}
 	totalRest := out.Rest
 	for text, v := range byValue {
-		if len(f.GetOnly()) == 0 {
+		if len(spec.GetOnly()) == 0 {
 			v.More += totalRest - restOfListing[text]
 		}
 		out.Values = append(out.Values, v)
 	}
-	Trim(out, ValueLimit(f))
-	if len(f.GetOnly()) > 0 {
+	Trim(out, ValueLimit(spec))
+	if len(spec.GetOnly()) > 0 {
 		out.Rest = 0
 	}
 }
 
 // Trim sorts the values, most frequent first, and keeps at most limit of them, or fewer if they would not fit into a
 // frame. It raises Rest to an upper bound on the count of any dropped value.
-func Trim(f *wire.Figures, limit int) {
-	slices.SortFunc(f.Values, func(a, b *wire.Value) int {
+func Trim(result *wire.Figures, limit int) {
+	slices.SortFunc(result.Values, func(a, b *wire.Value) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(b.More, a.More), cmp.Compare(a.Value, b.Value))
 	})
-	kept, size := f.Values[:0], 0
-	for _, v := range f.Values {
+	kept, size := result.Values[:0], 0
+	for _, v := range result.Values {
 		size += len(v.Value) + 24
 		if len(kept) < limit && size <= wire.AggregateBytesMax && len(v.Value) <= wire.AggregateTextBytesMax {
 			kept = append(kept, v)
 		} else {
-			f.Rest = max(f.Rest, v.Count+v.More)
+			result.Rest = max(result.Rest, v.Count+v.More)
 		}
 	}
-	f.Values = kept
+	result.Values = kept
 }
 
 // refineTopK sends follow-up queries until the k most frequent values are certain or time runs out. Few queries need
@@ -122,15 +122,15 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 		}
 	}
 	var unsure bool
-	var only []string
+	var candidates []string
 	for _, v := range a.Figures.Values {
 		if v.Count+v.More >= threshold {
-			only = append(only, v.Value)
+			candidates = append(candidates, v.Value)
 			unsure = unsure || v.More > 0
 		}
 	}
 	if unsure {
-		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: only}); b != nil {
+		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); b != nil {
 			b.Figures.Rest = a.Figures.Rest
 			a.Figures = b.Figures
 		}
@@ -149,12 +149,12 @@ func kthCount(values []*wire.Value, k int) uint64 {
 
 // coversSites reports whether every site that answered in a also answered in b. Otherwise the counts in b would be
 // incomplete.
-func coversSites(b, a *Answer) bool {
+func coversSites(later, earlier *Answer) bool {
 	answered := map[identity.Site]bool{}
-	for _, s := range b.Sites {
+	for _, s := range later.Sites {
 		answered[identity.Site(s.GetSite())] = s.GetCompleteness() == wire.Answered
 	}
-	for _, s := range a.Sites {
+	for _, s := range earlier.Sites {
 		if s.GetCompleteness() == wire.Answered && !answered[identity.Site(s.GetSite())] {
 			return false
 		}
@@ -163,21 +163,21 @@ func coversSites(b, a *Answer) bool {
 }
 
 // AggregateCounts builds a site's contribution to the aggregate f from the counts of all its values.
-func AggregateCounts(f *wire.Figure, counts map[string]uint64) *wire.Figures {
+func AggregateCounts(spec *wire.Figure, counts map[string]uint64) *wire.Figures {
 	out := &wire.Figures{}
-	if len(f.GetOnly()) > 0 {
-		for _, v := range f.GetOnly() {
+	if len(spec.GetOnly()) > 0 {
+		for _, v := range spec.GetOnly() {
 			out.Values = append(out.Values, &wire.Value{Value: v, Count: counts[v]})
 		}
 		return out
 	}
 	for v, n := range counts {
-		if n >= f.GetLeast() {
+		if n >= spec.GetLeast() {
 			out.Values = append(out.Values, &wire.Value{Value: v, Count: n})
 		} else {
 			out.Rest = max(out.Rest, n)
 		}
 	}
-	Trim(out, ValueLimit(f))
+	Trim(out, ValueLimit(spec))
 	return out
 }

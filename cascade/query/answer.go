@@ -61,7 +61,7 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 }
 
 // writePages sends a partial result as pages. The last page carries the list of sites.
-func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error) error {
+func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error) error {
 	if p == nil {
 		p = newPartialResult(q)
 	}
@@ -69,18 +69,18 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error)
 	rows := p.rows
 	sites := p.sites
 	aggregates := p.aggregates
-	if refused == nil && !isClosed(p.complete) {
-		refused = &wire.Error{Code: p.code, Text: p.text}
+	if failure == nil && !isClosed(p.complete) {
+		failure = &wire.Error{Code: p.code, Text: p.text}
 	}
 	completeness := p.fallback
 	p.mu.Unlock()
-	if refused != nil && len(sites) == 0 {
+	if failure != nil && len(sites) == 0 {
 		site := q.GetVia()
 		if site == "" {
 			site = q.GetScope()
 			completeness = wire.Refused
 		}
-		st := wire.StatusOf(refused)
+		st := wire.StatusOf(failure)
 		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
 	}
 	sites = truncateSites(sites)

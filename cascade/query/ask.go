@@ -35,7 +35,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	ctx, cancel := context.WithTimeout(caller, time.Duration(q.GetRemainingMs())*time.Millisecond)
 	defer cancel()
 	m := newMerger(q, h.cfg.Tree)
-	here, below, err := h.resolveScope(q, m.only)
+	includeSelf, subtrees, err := h.resolveScope(q, m.only)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 
 	var wg task.Group
 	var refused error
-	if here {
+	if includeSelf {
 		wg.Go(func() {
 			refused = h.askOwnSite(ctx, q, m)
 			if wire.CodeOf(refused) == wire.CodeQuery {
@@ -52,13 +52,13 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 			}
 		})
 	}
-	for _, b := range below {
+	for _, b := range subtrees {
 		wg.Go(func() {
-			m.add(h.askChild(ctx, queryForSubtree(template, m.only, b, len(below)), b.child), b.sites, b.child)
+			m.add(h.askChild(ctx, queryForSubtree(template, m.only, b, len(subtrees)), b.child), b.sites, b.child)
 		})
 	}
 	wg.Wait()
-	if refused != nil && (len(below) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
+	if refused != nil && (len(subtrees) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
 		return nil, refused
 	}
 	if copies != nil && !isNodeLocal(q.GetStore()) {
@@ -131,7 +131,7 @@ type childSubtree struct {
 }
 
 // resolveScope reports whether this site is in the scope of q, and returns the children to query.
-func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []childSubtree, err error) {
+func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, subtrees []childSubtree, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
 		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
@@ -146,7 +146,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []c
 			"%s is not %s or below it, but %s it, and questions only go down: ask there, or ask here for less",
 			scope, h.cfg.Site, where)
 	}
-	here = wanted(h.cfg.Site)
+	includeSelf = wanted(h.cfg.Site)
 	known, err := h.cfg.Known()
 	if err != nil {
 		return false, nil, err
@@ -157,14 +157,14 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []c
 			byChild[p.Via] = append(byChild[p.Via], p.Site)
 		}
 	}
-	if !here && len(byChild) == 0 {
+	if !includeSelf && len(byChild) == 0 {
 		return false, nil, wire.Refuse(wire.CodeNotFound, "scope %s: %s knows no such site below it", scope, h.cfg.Site)
 	}
 	for child, sites := range byChild {
-		below = append(below, childSubtree{child, sites})
+		subtrees = append(subtrees, childSubtree{child, sites})
 	}
-	slices.SortFunc(below, func(a, b childSubtree) int { return cmp.Compare(a.child, b.child) })
-	return here, below, nil
+	slices.SortFunc(subtrees, func(a, b childSubtree) int { return cmp.Compare(a.child, b.child) })
+	return includeSelf, subtrees, nil
 }
 
 // siteFilter is the set of sites to which a query is restricted. An empty set allows all sites.
@@ -190,44 +190,44 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	start := time.Now()
 	p := newPartialResult(q)
 	matched, aggregates, err := s.Search(ctx, q, p.addRow)
-	own := &wire.SiteAnswer{
+	status := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
 	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site &&
 		!isNodeLocal(q.GetStore()) {
-		own.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
+		status.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
 	var refusal *wire.Error
 	switch {
 	case err == nil && p.overBudget && isNodeLocal(q.GetStore()):
 		// these stores are paged, and a page must have no gaps
-		own.Completeness = wire.Partial
-		own.Code = wire.CodeTooLarge
-		own.Text = overBudgetText
+		status.Completeness = wire.Partial
+		status.Code = wire.CodeTooLarge
+		status.Text = overBudgetText
 	case err == nil:
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
-		own.Completeness = wire.Late
-		own.Code = wire.CodeDeadline
-		own.Text = "it did not answer in time"
+		status.Completeness = wire.Late
+		status.Code = wire.CodeDeadline
+		status.Text = "it did not answer in time"
 	case errors.Is(err, ErrBehind):
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
+		status.Completeness, status.Code, status.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
 	case errors.Is(err, ErrCut) || ctx.Err() != nil:
-		own.Completeness = wire.Partial
-		own.Code = wire.CodeDeadline
-		own.Text = "not all records were looked through"
+		status.Completeness = wire.Partial
+		status.Code = wire.CodeDeadline
+		status.Text = "not all records were looked through"
 	case errors.As(err, &refusal):
-		own.Completeness = wire.Refused
-		own.Code = refusal.Code
-		own.Text = refusal.Text
+		status.Completeness = wire.Refused
+		status.Code = refusal.Code
+		status.Text = refusal.Text
 	default:
 		h.cfg.Logger.Error("query: own records cannot be searched", "err", err)
-		own.Completeness = wire.Refused
-		own.Code = wire.CodeInternal
-		own.Text = "its own records cannot be searched"
+		status.Completeness = wire.Refused
+		status.Code = wire.CodeInternal
+		status.Text = "its own records cannot be searched"
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
-	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{own}, Figures: aggregates})
-	if own.Completeness != wire.Refused {
+	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{status}, Figures: aggregates})
+	if status.Completeness != wire.Refused {
 		err = nil
 	}
 	return p, err

@@ -68,11 +68,11 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 			m.only.has(name)
 	}
 	from := &sourceRows{source: source}
-	nodes := map[string]int{}
+	rowsPerOrigin := map[string]int{}
 	for _, r := range p.rows {
 		if m.q.GetStore() == StoreNodes { // one row per node; more would use up the share of sibling sites further up
-			nodes[r.GetOrigin()]++
-			if nodes[r.GetOrigin()] > wire.SiteNodesMax {
+			rowsPerOrigin[r.GetOrigin()]++
+			if rowsPerOrigin[r.GetOrigin()] > wire.SiteNodesMax {
 				continue
 			}
 		}
@@ -118,19 +118,19 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	before := m.sites[site]
 	delete(m.sites, site)
 	m.addLocked(p, []identity.Site{site}, site)
-	joined := proto.CloneOf(m.sites[site])
-	if before.GetCompleteness() == wire.Refused || joined.GetCompleteness() == wire.Refused {
-		joined.Completeness = wire.Refused
-	} else if joined.GetCompleteness() != wire.Answered {
-		joined.Completeness = wire.Partial
+	merged := proto.CloneOf(m.sites[site])
+	if before.GetCompleteness() == wire.Refused || merged.GetCompleteness() == wire.Refused {
+		merged.Completeness = wire.Refused
+	} else if merged.GetCompleteness() != wire.Answered {
+		merged.Completeness = wire.Partial
 	} else if before.GetCompleteness() != wire.Answered {
-		joined.Completeness = before.Completeness
-		joined.Code = before.Code
-		joined.Text = before.Text
+		merged.Completeness = before.Completeness
+		merged.Code = before.Code
+		merged.Text = before.Text
 	}
-	joined.Matched += before.GetMatched()
-	joined.TookMs = max(joined.TookMs, before.GetTookMs())
-	m.sites[site] = joined
+	merged.Matched += before.GetMatched()
+	merged.TookMs = max(merged.TookMs, before.GetTookMs())
+	m.sites[site] = merged
 }
 
 // NewestFirst compares rows in the order of an answer: by time, newest first, and then by origin and ID.
@@ -235,14 +235,14 @@ func (m *merger) answer() *Answer {
 // Fill merges two answers to q: an earlier one, and a later one from sites that were missing in the earlier.
 func Fill(q *wire.Query, earlier, later *Answer) *Answer {
 	m := newMerger(q, nil)
-	shares := map[string]*sourceRows{}
+	byOrigin := map[string]*sourceRows{}
 	for _, a := range []*Answer{earlier, later} {
 		for _, r := range a.Rows {
-			if shares[r.Origin] == nil {
-				shares[r.Origin] = &sourceRows{source: identity.Site(r.Origin)}
-				m.sources = append(m.sources, shares[r.Origin])
+			if byOrigin[r.Origin] == nil {
+				byOrigin[r.Origin] = &sourceRows{source: identity.Site(r.Origin)}
+				m.sources = append(m.sources, byOrigin[r.Origin])
 			}
-			shares[r.Origin].rows = append(shares[r.Origin].rows, r)
+			byOrigin[r.Origin].rows = append(byOrigin[r.Origin].rows, r)
 		}
 		for _, s := range a.Sites {
 			m.sites[identity.Site(s.GetSite())] = s
