@@ -14,6 +14,9 @@ import (
 
 // ValueLimit returns how many of its most frequent values a site reports, so that the overall top k can be found among
 // them.
+//
+// A wire.Figure specifies an aggregation, and wire.Figures is its result. The specification asks for the Top most
+// frequent values, for all values with a count of Least or more, or for the counts of the values in Only.
 func ValueLimit(spec *wire.Figure) int {
 	switch {
 	case len(spec.GetOnly()) > 0:
@@ -24,7 +27,8 @@ func ValueLimit(spec *wire.Figure) int {
 	return min(max(100, 10*int(spec.GetTop())), wire.AggregateValuesMax)
 }
 
-// mergeAggregates adds up the aggregates that sites have computed.
+// mergeAggregates adds up the aggregates that sites have computed. Steps are the buckets of a time histogram; if there
+// are too many, the newest are kept.
 func mergeAggregates(spec *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	out := &wire.Figures{}
 	steps := map[int64]uint64{}
@@ -44,8 +48,9 @@ func mergeAggregates(spec *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	return out
 }
 
-// mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it.
-// Each part that omits the value may have up to its Rest further matches, which are added to More.
+// mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it. A
+// part's Rest is an upper bound on the count of any value that it omits. It is added to the More of each omitted value,
+// so that the true count lies between Count and Count+More.
 func mergeValues(spec *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 	byValue := map[string]*wire.Value{}
 	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
@@ -82,6 +87,7 @@ func Trim(result *wire.Figures, limit int) {
 	})
 	kept, size := result.Values[:0], 0
 	for _, v := range result.Values {
+		// Allow 24 bytes for the counts and the encoding overhead.
 		size += len(v.Value) + 24
 		if len(kept) < limit && size <= wire.AggregateBytesMax && len(v.Value) <= wire.AggregateTextBytesMax {
 			kept = append(kept, v)
@@ -121,6 +127,7 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
 		}
 	}
+	// Collect the values that could be in the top k. If any of their counts is inexact, query exactly those values.
 	var unsure bool
 	var candidates []string
 	for _, v := range a.Figures.Values {
@@ -147,8 +154,8 @@ func kthCount(values []*wire.Value, k int) uint64 {
 	return values[k-1].Count
 }
 
-// coversSites reports whether every site that answered in a also answered in b. Otherwise the counts in b would be
-// incomplete.
+// coversSites reports whether every site that answered the earlier query also answered the later one. Otherwise the
+// later counts would be incomplete.
 func coversSites(later, earlier *Answer) bool {
 	answered := map[identity.Site]bool{}
 	for _, s := range later.Sites {
@@ -162,7 +169,7 @@ func coversSites(later, earlier *Answer) bool {
 	return true
 }
 
-// AggregateCounts builds a site's contribution to the aggregate f from the counts of all its values.
+// AggregateCounts builds a site's contribution to the aggregation spec from the counts of all its values.
 func AggregateCounts(spec *wire.Figure, counts map[string]uint64) *wire.Figures {
 	out := &wire.Figures{}
 	if len(spec.GetOnly()) > 0 {

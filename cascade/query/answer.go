@@ -60,7 +60,8 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 	}
 }
 
-// writePages sends a partial result as pages. The last page carries the list of sites.
+// writePages sends a partial result as pages. The last page carries the list of sites and the aggregates. failure is
+// the handler's error, if any; p may then be nil.
 func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error) error {
 	if p == nil {
 		p = newPartialResult(q)
@@ -74,6 +75,8 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 	}
 	completeness := p.fallback
 	p.mu.Unlock()
+	// Report the failure as the status of one site: the site named by Via if the query was forwarded, and otherwise the
+	// site that is the query's scope.
 	if failure != nil && len(sites) == 0 {
 		site := q.GetVia()
 		if site == "" {

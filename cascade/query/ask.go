@@ -26,6 +26,8 @@ func (h *Hub) Ask(ctx context.Context, q *wire.Query) (*Answer, error) {
 	return h.AskWithCopies(ctx, q, nil)
 }
 
+// ask runs one round of q: it queries this site and its children in parallel and merges their results. If copies is not
+// nil, it also searches the local copies of the alerts of sites below.
 func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	h.stats.asked.Add(1)
@@ -58,6 +60,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 		})
 	}
 	wg.Wait()
+	// This site's refusal fails the whole query only if there is no other site to query or the expression is invalid.
 	if refused != nil && (len(subtrees) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
 		return nil, refused
 	}
@@ -193,6 +196,8 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	status := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
+	// When a site above queries this site's alerts, report how much of them this site still holds. The requester can
+	// then add those lost in a restore from its own copy.
 	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site &&
 		!isNodeLocal(q.GetStore()) {
 		status.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
@@ -292,7 +297,8 @@ func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query 
 	return down
 }
 
-// forward sends q through another node of this site.
+// forward sends q to another node of this site. via is the child whose session that node holds, or this site to search
+// that node's own data.
 func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *partialResult {
 	conn, err := h.cfg.Forward(ctx, node)
 	if err != nil {

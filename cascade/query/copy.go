@@ -11,9 +11,10 @@ import (
 
 // Copies searches this site's copies of the alerts that the sites below have delivered.
 type Copies interface {
-	// SearchCopies is like Searcher.Search over the alerts of the given sites. For a site with nil holdings it searches
-	// all alerts; otherwise it searches those beyond the site's holdings. The returned counts name only the sites for
-	// which such a copy exists.
+	// SearchCopies is like Searcher.Search over the alerts of the given sites. A site's holdings describe how much of
+	// its own alerts it still holds, which after a restore may be less than it has delivered. For a site with nil
+	// holdings SearchCopies searches all alerts; otherwise it searches those beyond the holdings. The returned counts
+	// name only the sites for which such a copy exists.
 	SearchCopies(
 		ctx context.Context,
 		q *wire.Query,
@@ -47,6 +48,7 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 	wanted := map[identity.Site]*wire.Holdings{}
 	for site, s := range m.sites {
 		switch c := s.GetCompleteness(); {
+		// This site's own alerts need no copy.
 		case site == h.cfg.Site:
 		case (c == wire.Offline || c == wire.Late) && s.GetMatched() == 0:
 			wanted[site] = nil

@@ -54,6 +54,8 @@ func (m *merger) add(p *partialResult, expected []identity.Site, source identity
 func (m *merger) addLocked(p *partialResult, expected []identity.Site, source identity.Site) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// A source that counted matches at sites outside the filter runs an older version that ignores the filter. Its
+	// aggregates cannot be separated by site, so the whole result is rejected.
 	if p.aggregates != nil &&
 		slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool {
 			return s.GetMatched() > 0 && !m.only.has(s.GetSite())
@@ -61,7 +63,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
 			source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
-	// a backup parent may answer only for the queried sites that it currently relays for
+	// A source may answer for itself and the sites below it. As a backup parent, it may also answer for the queried
+	// sites that it currently relays for.
 	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
 		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) &&
@@ -89,7 +92,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		m.aggregates = append(m.aggregates, p.aggregates)
 	}
 	for _, s := range p.sites {
-		// the site may have answered through its backup parent
+		// A site may be listed twice, through its parent and through its backup parent. A failure must not replace a
+		// successful search.
 		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) {
 			m.sites[identity.Site(s.GetSite())] = s
 		}
