@@ -85,19 +85,19 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	own, round := 0, uint64(0)
+	ownerCount, storedRound := 0, uint64(0)
 	for _, h := range all {
 		if bytes.Equal(h.ID, body.ID) {
-			round = h.Round
+			storedRound = h.Round
 		}
 		if h.Owner == body.Owner {
-			own++
+			ownerCount++
 		}
 	}
 	switch {
-	case body.Round != round+1:
+	case body.Round != storedRound+1:
 		return nil, errors.New("the question was cancelled or added to meanwhile")
-	case round == 0 && (own >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
+	case storedRound == 0 && (ownerCount >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
 		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one",
 			maxQueriesPerOwner, maxQueriesPerSite)
 	}
