@@ -48,6 +48,7 @@ type Query struct {
 	Answer *query.Answer `json:"answer"`
 }
 
+// aad returns the additional authenticated data that binds an encrypted query to its ID.
 func aad(id []byte) []byte { return append([]byte("deferred question "), id...) }
 
 // Ask returns the results that are available at once, and keeps the query open for the missing sites. It modifies q to
@@ -137,6 +138,7 @@ func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait ti
 	if age == nil {
 		age = time.Since
 	}
+	// List the queries past their retention. The same pass finds out whether any query is still open.
 	old, err := s.List(func(h Head) bool {
 		open = open || h.Open(now)
 		return age(h.Until) > retention
@@ -165,6 +167,7 @@ func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait ti
 	return pollInterval, errors.Join(err, listErr)
 }
 
+// querySites repeats q under a new ID for the given sites only, and saves the merged answer if any of them answered.
 func (s *Service) querySites(ctx context.Context, q *Query, sites []string) error {
 	followUp := proto.CloneOf(q.Query)
 	followUp.Only = sites
