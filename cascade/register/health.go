@@ -88,13 +88,13 @@ func (s *Server) Refresh(sum *wire.Summary) {
 	}
 	s.mu.Unlock()
 	below := sum.Sites[1:]
-	via := map[string]string{}
+	childOf := map[string]string{}
 	for _, x := range below {
-		via[x.Site] = via[x.Parent]
+		childOf[x.Site] = childOf[x.Parent]
 		if x.Parent == sum.Site {
-			via[x.Site] = x.Site
+			childOf[x.Site] = x.Site
 		}
-		x.Health = reported[[2]string{via[x.Site], x.Site}]
+		x.Health = reported[[2]string{childOf[x.Site], x.Site}]
 		if len(x.Health) > wire.HealthBytesMax {
 			x.Health = nil
 		}

@@ -99,23 +99,23 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 // node that was removed from that site still knows the old key, but no site certifies that key again, so the newest
 // certificate seen decides.
 func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site, peer identity.Peer) error {
-	p, err := readParent(l)
+	parent, err := readParent(l)
 	if err != nil {
 		return err
 	}
-	isParent, newest := p.GetSite() == string(peer.Site), topo.Station(peer.Site)
+	isParent, newest := parent.GetSite() == string(peer.Site), topo.Station(peer.Site)
 	if !isParent && !topo.Carried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}
-	if isParent && p.Certified >= newest.Certified {
-		newest.Key = p.SiteKey
-		newest.Certified = p.Certified
+	if isParent && parent.Certified >= newest.Certified {
+		newest.Key = parent.SiteKey
+		newest.Certified = parent.Certified
 	}
 	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
 		return nil
 	}
-	if site := peer.Chain[1]; !bytes.Equal(fingerprint(site.PublicKey()), newest.Key) &&
-		site.NotBefore().Unix() <= newest.Certified {
+	if siteCert := peer.Chain[1]; !bytes.Equal(fingerprint(siteCert.PublicKey()), newest.Key) &&
+		siteCert.NotBefore().Unix() <= newest.Certified {
 		return wire.Refuse(wire.CodeRevoked, "%s comes with a key that %s has replaced", peer, peer.Site)
 	}
 	return nil
@@ -127,8 +127,8 @@ func RecordParentKey(p *wire.Parent, node identity.Peer) {
 	if len(node.Chain) < 2 || string(node.Site) != p.GetSite() {
 		return
 	}
-	if site := node.Chain[1]; site.NotBefore().Unix() > p.Certified {
-		p.SiteKey, p.Certified = fingerprint(site.PublicKey()), site.NotBefore().Unix()
+	if siteCert := node.Chain[1]; siteCert.NotBefore().Unix() > p.Certified {
+		p.SiteKey, p.Certified = fingerprint(siteCert.PublicKey()), siteCert.NotBefore().Unix()
 	}
 }
 

@@ -133,7 +133,7 @@ func Renew(
 	ctx context.Context,
 	conn net.Conn,
 	site identity.Site,
-	present, next *gmcrypto.PrivateKey,
+	current, next *gmcrypto.PrivateKey,
 	trust *identity.Trust,
 ) ([]*identity.Certificate, error) {
 	defer wire.Bind(ctx, conn)()
@@ -141,7 +141,7 @@ func Renew(
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}
-	proof, err := present.Sign(renewLabel, request)
+	proof, err := current.Sign(renewLabel, request)
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}

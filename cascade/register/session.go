@@ -41,20 +41,20 @@ func (s *Server) serveSession(
 	if s.cfg.Tree.Document().RoleOf(s.cfg.Site, peer.Site) == "" {
 		return wire.Refuse(wire.CodeForbidden, "%s is not below %s", peer, s.cfg.Site)
 	}
-	v := &session{Server: s, peer: peer}
-	if _, err := rand.Read(v.id[:]); err != nil {
+	se := &session{Server: s, peer: peer}
+	if _, err := rand.Read(se.id[:]); err != nil {
 		return fmt.Errorf("session id: %w", err)
 	}
 	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return err
 	}
 	s.stats.sessions.Add(1)
-	s.trackSession(peer.Site, v.id, true)
+	s.trackSession(peer.Site, se.id, true)
 	defer func() {
-		s.trackSession(peer.Site, v.id, false)
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
+		s.trackSession(peer.Site, se.id, false)
+		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
 		defer cancel()
-		if err := v.commitLink(last, false); err != nil {
+		if err := se.commitLink(cleanupCtx, false); err != nil {
 			s.cfg.Logger.Warn("register: link not noted as offline yet", "child", peer.Site, "err", err)
 		}
 	}()
@@ -62,7 +62,7 @@ func (s *Server) serveSession(
 		if tooOld {
 			markTooOld(beat.GetSummary())
 		}
-		if err := v.handleHeartbeat(ctx, c, beat); err != nil {
+		if err := se.handleHeartbeat(ctx, c, beat); err != nil {
 			return err
 		}
 		var up wire.RegisterUp
@@ -142,9 +142,9 @@ func (se *session) commitSummary(ctx context.Context) error {
 	if se.pending == nil {
 		return nil
 	}
-	soon := se.committed == nil || !sameShape(se.pending, se.committed) ||
+	urgent := se.committed == nil || !sameShape(se.pending, se.committed) ||
 		!sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
-	if !se.summaryDue(se.peer.Site, now, soon) {
+	if !se.summaryDue(se.peer.Site, now, urgent) {
 		return nil
 	}
 	if _, err := se.propose(ctx, KindSummary, se.pending); err != nil {
@@ -180,10 +180,10 @@ func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool
 	return true
 }
 
-func (s *Server) trackSession(site identity.Site, id [wire.IDBytes]byte, on bool) {
+func (s *Server) trackSession(site identity.Site, id [wire.IDBytes]byte, open bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if on {
+	if open {
 		if s.sessions[site] == nil {
 			s.sessions[site] = map[[wire.IDBytes]byte]bool{}
 		}

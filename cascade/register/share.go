@@ -61,9 +61,9 @@ func (s *Server) Shared() (*Shared, error) {
 	if err != nil {
 		return nil, err
 	}
-	holders := map[string]string{}
+	wrappedFor := map[string]string{}
 	for _, w := range k.GetWrapped() {
-		out.Wrapped[w.Node], holders[w.Node] = w.Secrets, string(w.Key)
+		out.Wrapped[w.Node], wrappedFor[w.Node] = w.Secrets, string(w.Key)
 	}
 	for _, m := range nodes {
 		switch decided := time.Unix(0, m.DecidedAt); m.State {
@@ -78,7 +78,7 @@ func (s *Server) Shared() (*Shared, error) {
 				return nil, fmt.Errorf("the request on record of node %s: %w", m.Node, err)
 			}
 			out.nodes[m.Node] = r.Key
-			if holders[m.Node] != string(m.Key) {
+			if wrappedFor[m.Node] != string(m.Key) {
 				delete(out.Wrapped, m.Node)
 				out.Missing = append(out.Missing, m.Node)
 			}

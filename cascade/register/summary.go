@@ -76,9 +76,9 @@ func (f *largestFirst) Pop() any {
 
 // shrink repeatedly reduces the largest branch until the total size is within limit. A child that invents sites
 // therefore cannot crowd out its siblings.
-func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
+func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
 	h, total := &largestFirst{size: size}, 0
-	for _, p := range parts {
+	for _, p := range branches {
 		heap.Push(h, p)
 		total += size(p)
 	}
@@ -98,31 +98,31 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 		return sum
 	}
 	sum = proto.CloneOf(sum)
-	var parts []*branch
+	var branches []*branch
 	branchOf := map[string]*branch{}
 	for _, s := range sum.Sites[1:] {
 		b := branchOf[s.Parent]
 		if b == nil {
 			b = &branch{}
-			parts = append(parts, b)
+			branches = append(branches, b)
 		}
 		b.sites = append(b.sites, s)
 		branchOf[s.Site] = b
 	}
-	for _, p := range parts {
+	for _, p := range branches {
 		p.updateSize()
 	}
-	shrink(parts, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
+	shrink(branches, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
 		b.descendantLevel = max(b.descendantLevel, 2)
 		if len(b.sites) == 1 {
 			b.childLevel = 2
 		}
 		b.trim()
 	})
-	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead,
+	shrink(branches, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead,
 		func(b *branch) int { return b.bytes }, (*branch).trim)
 	sum.Sites = sum.Sites[:1]
-	for _, p := range parts {
+	for _, p := range branches {
 		sum.Sites = append(sum.Sites, p.sites...)
 	}
 	return sum

@@ -108,8 +108,8 @@ func applyCommand[M proto.Message](
 	if err := proto.Unmarshal(c.Body, m); err != nil {
 		return nil, fmt.Errorf("register command: %w", err)
 	}
-	if about, ok := any(m).(interface{ GetSite() string }); ok {
-		tx.Wake(about.GetSite())
+	if withSite, ok := any(m).(interface{ GetSite() string }); ok {
+		tx.Wake(withSite.GetSite())
 	}
 	out, err := apply(tx.Bucket(), c.At, m)
 	if err != nil {
@@ -219,13 +219,13 @@ func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 	}
 	var oldest *wire.Invite
 	for k, v := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, v = c.Next() {
-		old := &wire.Invite{}
-		if err := proto.Unmarshal(v, old); err != nil {
+		invite := &wire.Invite{}
+		if err := proto.Unmarshal(v, invite); err != nil {
 			return nil, fmt.Errorf("reading invite: %w", err)
 		}
-		if dead := old.Withdrawn || old.Expires <= now ||
-			len(old.UsedBy) > 0; dead && (oldest == nil || old.Created < oldest.Created) {
-			oldest = old
+		if unusable := invite.Withdrawn || invite.Expires <= now ||
+			len(invite.UsedBy) > 0; unusable && (oldest == nil || invite.Created < oldest.Created) {
+			oldest = invite
 		}
 	}
 	if oldest == nil {

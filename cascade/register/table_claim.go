@@ -18,10 +18,10 @@ import (
 // the invite's later state. The exception is a withdrawn invite, which approves nothing, not even a pending request.
 func evaluateClaim(
 	b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim,
-) (out *wire.Outcome, in *wire.Invite, err error) {
+) (out *wire.Outcome, invite *wire.Invite, err error) {
 	req := cmd.GetRequest()
-	in = &wire.Invite{}
-	found, err := get(b, inviteKey(req.GetInviteId()), in)
+	invite = &wire.Invite{}
+	found, err := get(b, inviteKey(req.GetInviteId()), invite)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -29,11 +29,11 @@ func evaluateClaim(
 		return refusal(wire.CodeInviteUnknown, "no such invite here"), nil, nil
 	}
 	// A peer that cannot prove the secret learns nothing else about the invite.
-	if want := proof(in.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
+	if want := proof(invite.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
 		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}
-	if in.Purpose != req.Purpose || in.Site != cmd.Site || in.Node != "" && in.Node != cmd.Node {
-		return refusal(wire.CodeForbidden, "the invite is for %s %s", in.Site, in.Node), nil, nil
+	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || invite.Node != "" && invite.Node != cmd.Node {
+		return refusal(wire.CodeForbidden, "the invite is for %s %s", invite.Site, invite.Node), nil, nil
 	}
 	m := &wire.Member{}
 	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), m)
@@ -41,31 +41,31 @@ func evaluateClaim(
 		return nil, nil, err
 	}
 	code := wire.CodePending
-	if in.Approved && !in.Withdrawn {
+	if invite.Approved && !invite.Withdrawn {
 		code = wire.CodeOK
 	}
-	same := known && bytes.Equal(m.Key, cmd.Key)
-	if same && (m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, in.Id)) {
+	sameKey := known && bytes.Equal(m.Key, cmd.Key)
+	if sameKey && (m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
 		return &wire.Outcome{Code: code, Member: m}, nil, nil
 	}
 	switch {
-	case same && m.State == wire.EnrolRevoked:
+	case sameKey && m.State == wire.EnrolRevoked:
 		return refusal(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
-	case len(in.UsedBy) > 0 && !bytes.Equal(in.UsedBy, cmd.Key):
+	case len(invite.UsedBy) > 0 && !bytes.Equal(invite.UsedBy, cmd.Key):
 		return refusal(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
-	case in.Withdrawn:
+	case invite.Withdrawn:
 		return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil, nil
-	case at.UnixNano() >= in.Expires:
+	case at.UnixNano() >= invite.Expires:
 		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one",
-			time.Unix(0, in.Expires).UTC().Format(time.RFC3339)), nil, nil
+			time.Unix(0, invite.Expires).UTC().Format(time.RFC3339)), nil, nil
 	case known && m.State == wire.EnrolApproved:
 		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site,
 			cmd.Node), nil, nil
 	}
 	return &wire.Outcome{Code: code, Member: &wire.Member{
 		Purpose: req.Purpose, Site: cmd.Site, Node: cmd.Node, Name: req.Name, Key: cmd.Key, Request: req.Request,
-		InviteId: in.Id, State: wire.EnrolPending, Addresses: req.Addresses, AskedAt: at.UnixNano(),
-	}}, in, nil
+		InviteId: invite.Id, State: wire.EnrolPending, Addresses: req.Addresses, AskedAt: at.UnixNano(),
+	}}, invite, nil
 }
 
 func checkClaim(cmd *wire.CommandClaim) error {
@@ -82,13 +82,13 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	if err := checkClaim(cmd); err != nil {
 		return nil, err
 	}
-	out, in, err := evaluateClaim(b, at, cmd)
-	if err != nil || in == nil {
+	out, invite, err := evaluateClaim(b, at, cmd)
+	if err != nil || invite == nil {
 		return out, err
 	}
-	in.UsedBy = cmd.Key
-	in.UsedAt = at.UnixNano()
-	if err := put(b, inviteKey(in.Id), in); err != nil {
+	invite.UsedBy = cmd.Key
+	invite.UsedAt = at.UnixNano()
+	if err := put(b, inviteKey(invite.Id), invite); err != nil {
 		return nil, err
 	}
 	return out, put(b, memberKey(out.Member.Purpose, cmd.Site, cmd.Node), out.Member)

@@ -74,32 +74,32 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 // precedence over the document, as does any site's revocation of a key.
 func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
 	site := identity.Site(m.Site)
-	p := topo.Place(site)
+	place := topo.Place(site)
 	role := topo.RoleOf(here, site)
-	same := bytes.Equal(m.Key, p.Key)
+	sameKey := bytes.Equal(m.Key, place.Key)
 	switch {
 	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
-		(same || len(p.Key) == 0 || role == "" || role == topology.Parent):
-	case role == "" || p.Parent == "" && len(m.InviteId) == 0:
+		(sameKey || len(place.Key) == 0 || role == "" || role == topology.Parent):
+	case role == "" || place.Parent == "" && len(m.InviteId) == 0:
 		m.State = wire.EnrolMoved
 		m.Standby = false
-		m.Reason = "its parent is " + cmp.Or(string(p.Parent), "another")
-	case p.Retired && (same || bytes.Equal(m.Previous, p.Key)):
+		m.Reason = "its parent is " + cmp.Or(string(place.Parent), "another")
+	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
-	case p.Parent == "": // back at the parent where it enrolled
+	case place.Parent == "": // back at the parent where it enrolled
 		m.State = wire.EnrolApproved
 		m.Standby = false
 		m.Reason = ""
-	case len(p.Key) == 0:
+	case len(place.Key) == 0:
 		m.State = wire.EnrolMoved
 		m.Key = nil
 		m.Previous = nil
-		m.Reason = string(p.Parent) + " does not vouch for it"
+		m.Reason = string(place.Parent) + " does not vouch for it"
 	default:
-		if !same {
-			m.Key = p.Key
+		if !sameKey {
+			m.Key = place.Key
 			m.Previous = nil
 			m.Request = nil
 			m.Chain = nil

@@ -21,12 +21,12 @@ import (
 //
 //	length(2) crc32 of the token(4) token (protobuf) zeros up to the block's end
 const (
-	tokenPrefix     = "fs1."
-	tokenBlock      = 24
-	tokenContent    = tokenBlock - 2
-	tokenBlockChars = tokenBlock / 3 * 4
-	tokenHead       = 6
-	tokenCharsMax   = 8 << 10
+	tokenPrefix       = "fs1."
+	tokenBlockBytes   = 24
+	tokenContentBytes = tokenBlockBytes - 2
+	tokenBlockChars   = tokenBlockBytes / 3 * 4
+	tokenHeaderBytes  = 6
+	tokenCharsMax     = 8 << 10
 )
 
 // TokenError describes an invalid token and gives the position of the error, in characters counted from 1.
@@ -46,7 +46,7 @@ func (e *TokenError) Error() string {
 	return fmt.Sprintf("invite token: characters %d to %d: %s", e.From, e.To, e.Reason)
 }
 
-func blockCheck(index int, content []byte) uint16 {
+func blockChecksum(index int, content []byte) uint16 {
 	sum := crc32.ChecksumIEEE(binary.BigEndian.AppendUint32(nil, uint32(index)))
 	return uint16(crc32.Update(sum, crc32.IEEETable, content))
 }
@@ -63,14 +63,14 @@ func FormatToken(t *wire.Token) (string, error) {
 	b := binary.BigEndian.AppendUint16(nil, uint16(len(body)))
 	b = binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(body))
 	b = append(b, body...)
-	for len(b)%tokenContent != 0 {
+	for len(b)%tokenContentBytes != 0 {
 		b = append(b, 0)
 	}
 	var out []byte
-	for i := 0; i*tokenContent < len(b); i++ {
-		content := b[i*tokenContent : (i+1)*tokenContent]
+	for i := 0; i*tokenContentBytes < len(b); i++ {
+		content := b[i*tokenContentBytes : (i+1)*tokenContentBytes]
 		out = append(out, content...)
-		out = binary.BigEndian.AppendUint16(out, blockCheck(i, content))
+		out = binary.BigEndian.AppendUint16(out, blockChecksum(i, content))
 	}
 	return tokenPrefix + base64.RawURLEncoding.EncodeToString(out), nil
 }
@@ -101,31 +101,31 @@ func ParseToken(s string) (*wire.Token, error) {
 		from := i * tokenBlockChars
 		to := min((i+1)*tokenBlockChars, len(text))
 		block, err := base64.RawURLEncoding.Strict().DecodeString(text[from:to])
-		if err != nil || len(block) != tokenBlock ||
-			blockCheck(i, block[:tokenContent]) != binary.BigEndian.Uint16(block[tokenContent:]) {
+		if err != nil || len(block) != tokenBlockBytes ||
+			blockChecksum(i, block[:tokenContentBytes]) != binary.BigEndian.Uint16(block[tokenContentBytes:]) {
 			reason := "a character here is wrong, missing or too many"
 			if to-from < tokenBlockChars {
 				reason = "the token is cut off, or characters are missing"
 			}
 			return nil, &TokenError{From: len(tokenPrefix) + from + 1, To: len(tokenPrefix) + to, Reason: reason}
 		}
-		content = append(content, block[:tokenContent]...)
+		content = append(content, block[:tokenContentBytes]...)
 	}
 	return parseTokenContent(content)
 }
 
 func parseTokenContent(b []byte) (*wire.Token, error) {
 	cutOff := &TokenError{Reason: "is cut off: copy the whole line that the inviting site printed"}
-	if len(b) < tokenHead {
+	if len(b) < tokenHeaderBytes {
 		return nil, cutOff
 	}
 	n := int(binary.BigEndian.Uint16(b))
-	if len(b) < tokenHead+n {
+	if len(b) < tokenHeaderBytes+n {
 		return nil, cutOff
 	}
-	body := b[tokenHead : tokenHead+n]
-	rest := b[tokenHead+n:]
-	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContent ||
+	body := b[tokenHeaderBytes : tokenHeaderBytes+n]
+	rest := b[tokenHeaderBytes+n:]
+	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContentBytes ||
 		strings.Trim(string(rest), "\x00") != "" {
 		return nil, &TokenError{Reason: "its parts do not fit together"}
 	}

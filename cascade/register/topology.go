@@ -33,8 +33,8 @@ type Signer interface {
 }
 
 // SignTopology signs a topology document. Verifiers accept only the top site's signature.
-func SignTopology(c *topology.Document, signer Signer) (*wire.SignedChart, error) {
-	body, err := json.Marshal(c)
+func SignTopology(doc *topology.Document, signer Signer) (*wire.SignedChart, error) {
+	body, err := json.Marshal(doc)
 	if err != nil {
 		return nil, fmt.Errorf("write the topology document: %w", err)
 	}
@@ -61,14 +61,14 @@ func VerifyTopology(
 	if err != nil {
 		return nil, nil, wire.Refuse(wire.CodeIssuer, "the chart's signature: %w", err)
 	}
-	c, err := topology.Parse(signed.GetBody())
+	doc, err := topology.Parse(signed.GetBody())
 	if err != nil {
 		return nil, nil, wire.Refuse(wire.CodeMalformed, "%w", err)
 	}
-	if signer.Role != identity.RoleSite || len(signer.Path()) > 1 || signer.Site != c.Top {
+	if signer.Role != identity.RoleSite || len(signer.Path()) > 1 || signer.Site != doc.Top {
 		return nil, nil, wire.Refuse(wire.CodeIssuer, "the chart is signed by %s, not by the topmost site", signer)
 	}
-	return c, chain[0], nil
+	return doc, chain[0], nil
 }
 
 const topologyPEMType = "FENGSUI CHART"
@@ -95,15 +95,15 @@ func LoadTopology(l *ledger.Handle) (*topology.Document, *wire.SignedChart, erro
 	if err != nil || stored.Chart == nil {
 		return nil, nil, err
 	}
-	c, err := topology.Parse(stored.Chart.GetBody())
-	return c, stored.Chart, err
+	doc, err := topology.Parse(stored.Chart.GetBody())
+	return doc, stored.Chart, err
 }
 
 // ActivateTopology sets this replica's topology document on tree, unless tree already has it.
 func ActivateTopology(l *ledger.Handle, tree *topology.Lineage) error {
-	c, _, err := LoadTopology(l)
-	if err == nil && !reflect.DeepEqual(c, tree.Document()) {
-		tree.Set(c)
+	doc, _, err := LoadTopology(l)
+	if err == nil && !reflect.DeepEqual(doc, tree.Document()) {
+		tree.Set(doc)
 	}
 	return err
 }
@@ -115,13 +115,13 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 	if err != nil || signed == nil || proto.Equal(signed, stored.Chart) {
 		return err
 	}
-	c, root, err := VerifyTopology(signed, s.cfg.Trust, s.cfg.Now())
+	doc, root, err := VerifyTopology(signed, s.cfg.Trust, s.cfg.Now())
 	if err != nil {
 		return err
 	}
-	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: c.Version}
+	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: doc.Version}
 	if !isNewerTopology(cmd, stored) {
-		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", c.Version,
+		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", doc.Version,
 			stored.GetVersion())
 	}
 	// drops any fields that a relay added

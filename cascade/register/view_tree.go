@@ -57,14 +57,14 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 		for _, s := range reported.Sites {
 			site := identity.Site(s.Site)
 			parent := identity.Site(s.Parent)
-			above, hasParent := accepted[s.Parent]
+			parentReport, hasParent := accepted[s.Parent]
 			if !hasParent || s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
 				continue
 			}
 			if len(s.Health) > wire.HealthBytesMax {
 				s.Health = nil
 			}
-			r := Report{SiteState: s, Live: above.Live && s.Online, rank: above.rank}
+			r := Report{SiteState: s, Live: parentReport.Live && s.Online, rank: parentReport.rank}
 			if p := topo.Place(site); p.Parent != "" {
 				r.rank = rank(r, p)
 			}
@@ -161,7 +161,7 @@ func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.Sit
 	}
 	best := map[string]Report{self.GetSite(): {SiteState: self}}
 	for _, r := range slices.Concat(all...) {
-		if other, twice := best[r.Site]; !twice || r.rank > other.rank {
+		if other, seen := best[r.Site]; !seen || r.rank > other.rank {
 			best[r.Site] = r
 		}
 	}
