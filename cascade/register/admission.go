@@ -80,6 +80,7 @@ func (s *Server) enrol(
 		}
 		return s.reply(c, m, r.Key)
 	}
+	// CodeOK for a pending member means that the invite grants approval without an operator.
 	if m.State == wire.EnrolPending && out.Code == wire.CodeOK {
 		m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId())
 		if err != nil {
@@ -96,6 +97,7 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 	disconnected := make(chan struct{})
 	go func() { // the deferred function waits for it
 		defer close(disconnected)
+		// The applicant sends nothing more, so this read returns when it disconnects.
 		var more wire.RegisterUp
 		_ = c.Read(&more)
 		cancel()

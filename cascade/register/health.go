@@ -87,6 +87,8 @@ func (s *Server) Refresh(sum *wire.Summary) {
 		}
 	}
 	s.mu.Unlock()
+	// The first entry is this site. Parents come before their children, so one pass finds the direct child that each
+	// site is below.
 	below := sum.Sites[1:]
 	childOf := map[string]string{}
 	for _, x := range below {
@@ -141,7 +143,8 @@ func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.P
 	})
 }
 
-// commitOfflineHealth commits an offline child's last summary again, with the new health.
+// commitOfflineHealth commits an offline child's last summary again, with the new health. It does nothing if the child
+// is online, the health is unchanged, or the previous commit is too recent.
 func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, health []byte) error {
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "")
 	if err != nil || m.GetLink().GetOnline() {

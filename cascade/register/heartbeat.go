@@ -82,6 +82,8 @@ func (h *Heartbeat) Run(ctx context.Context) error {
 	return nil
 }
 
+// runSession sends heartbeats on a new stream until the stream fails or ctx ends. A heartbeat includes the summary only
+// if it has changed. answered reports whether the parent replied at least once.
 func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	conn, err := h.cfg.Open(ctx)
 	if err != nil {

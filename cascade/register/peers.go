@@ -103,6 +103,8 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 	if err != nil {
 		return err
 	}
+	// newest is the latest known key of the peer's site. It comes from the topology document or, if that is not more
+	// recent, from this site's record of its parent.
 	isParent, newest := parent.GetSite() == string(peer.Site), topo.Station(peer.Site)
 	if !isParent && !topo.Carried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)

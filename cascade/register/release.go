@@ -10,7 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// FirstRelease names the only release whose sites cannot exchange records with this release.
+// FirstRelease is the commit ID of the first release, the only one whose sites cannot exchange records with this
+// release.
 const FirstRelease = "7c67176"
 
 // tooOldVersion replaces, in a summary, the version of a site that runs the first release. Sites above forward it like

@@ -24,6 +24,7 @@ func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Pe
 		switch {
 		case up.GetRenew() != nil:
 			chain, err = s.renew(ctx, peer, up.GetRenew())
+		// A ward request is one that a child forwards for a site that was moved below it.
 		case up.GetWard() != nil:
 			chain, err = s.certifyMovedSite(ctx, peer, up.GetWard())
 		}
@@ -34,6 +35,7 @@ func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Pe
 	})
 }
 
+// renew verifies a child's renewal request, certifies the requested key, commits the result and returns the DER chain.
 func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewRequest) ([][]byte, error) {
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
 		return nil, err
@@ -63,6 +65,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
 	next := fingerprint(r.Key)
+	// In a retry, the requested key is already stored but the peer still presents another one.
 	isRetry := bytes.Equal(next, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
 	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
 		return m.Chain, nil // a retry with the previous key: the reply was lost
@@ -88,7 +91,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 }
 
 // certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
-// parent.
+// parent, as a WardRequest.
 func (s *Server) certify(
 	ctx context.Context, r identity.Request, req *wire.WardRequest,
 ) ([]*identity.Certificate, error) {
@@ -116,6 +119,8 @@ func (s *Server) certifyMovedSite(
 	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return nil, err
 	}
+	// The peer's certificate must be current, and the request must be for a site that is below the peer in the topology
+	// document but not by its code.
 	if peer.Lapsed || r.Node != "" || peer.Site.Contains(r.Site) || !s.cfg.Tree.Above(peer.Site, r.Site) {
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
 			peer, r.Site)
@@ -127,7 +132,7 @@ func (s *Server) certifyMovedSite(
 	return list, err
 }
 
-// Renew asks the parent over conn to certify next as site's CA key. next may be the present key or a replacement for
+// Renew asks the parent over conn to certify next as site's CA key. next may be the current key or a replacement for
 // it. Renew closes conn. The returned chain is verified to certify next under a root that trust accepts.
 func Renew(
 	ctx context.Context,

@@ -309,6 +309,7 @@ func (s *Server) Approve(ctx context.Context, d Decision) error {
 			m.Site)
 	}
 	if m.State == wire.EnrolApproved {
+		// Changed is the time of a key change that no operator has reviewed yet.
 		if m.Changed == 0 {
 			return nil
 		}

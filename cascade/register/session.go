@@ -137,6 +137,8 @@ func (se *session) commitLink(ctx context.Context, online bool) error {
 	return err
 }
 
+// commitSummary commits the pending summary if it is due. The session's first summary and a change of sites, nodes or
+// links are urgent. A change of problems is urgent within a rate limit.
 func (se *session) commitSummary(ctx context.Context) error {
 	now := se.cfg.Now()
 	if se.pending == nil {
@@ -249,6 +251,8 @@ func (s *Server) reapDeadLinks(ctx context.Context) error {
 	return nil
 }
 
+// isLinkDead reports whether the session that holds l no longer exists. Only the leader decides this for another node's
+// session, by whether that node is alive.
 func (s *Server) isLinkDead(m *wire.Member, l *wire.Link) bool {
 	if l.Node != s.cfg.Node {
 		return s.cfg.Leads != nil && s.cfg.Alive != nil && s.cfg.Leads() && !s.cfg.Alive(l.Node)

@@ -61,6 +61,7 @@ func (s *Server) Shared() (*Shared, error) {
 	if err != nil {
 		return nil, err
 	}
+	// wrappedFor maps a node's name to the fingerprint of the key that its secrets were encrypted to.
 	wrappedFor := map[string]string{}
 	for _, w := range k.GetWrapped() {
 		out.Wrapped[w.Node], wrappedFor[w.Node] = w.Secrets, string(w.Key)

@@ -112,6 +112,8 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 	for _, p := range branches {
 		p.updateSize()
 	}
+	// First limit the number of sites, and then the size in bytes. Raising the strip level to 2 makes trim drop sites
+	// at once.
 	shrink(branches, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
 		b.descendantLevel = max(b.descendantLevel, 2)
 		if len(b.sites) == 1 {

@@ -285,6 +285,7 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	switch {
 	case cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0:
 		m.Chain = cmd.Chain
+	// A rejection needs only the change of state below.
 	case cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending:
 	case cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved:
 		if m.Link != nil && m.Link.Online {
@@ -349,6 +350,7 @@ func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outc
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)
 }
 
+// applySummary stores the summary of an approved child.
 func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wire.Outcome, error) {
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("summary: %w", err)
@@ -357,8 +359,9 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err != nil {
 		return nil, err
 	}
-	// a child with another topology version is accepted: sites outside its subtree are filtered out when summaries are
-	// read
+	// Chart is the version of the child's topology document. The scope is checked only if that equals this site's
+	// version. Otherwise the summary is accepted, and sites outside the child's subtree are filtered out when it is
+	// read.
 	for _, x := range s.Sites {
 		if s.Sites[0].Chart == topo.Number() && !topo.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil

@@ -40,11 +40,13 @@ func evaluateClaim(
 	if err != nil {
 		return nil, nil, err
 	}
+	// CodeOK tells the caller that the invite grants approval without an operator.
 	code := wire.CodePending
 	if invite.Approved && !invite.Withdrawn {
 		code = wire.CodeOK
 	}
 	sameKey := known && bytes.Equal(m.Key, cmd.Key)
+	// This is a repeated request: the key is already approved, or it has used this invite before and was not revoked.
 	if sameKey && (m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
 		return &wire.Outcome{Code: code, Member: m}, nil, nil
 	}
@@ -128,6 +130,7 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 	case m.State != wire.EnrolApproved || !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node),
 			stateName(m.State)), nil
+	// The same process has proposed its start again.
 	case bytes.Equal(m.Instance, cmd.Instance):
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	case cmd.Count <= m.Starts:

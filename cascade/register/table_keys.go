@@ -56,6 +56,7 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 	case keyChanges && !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s has meanwhile changed its key", cmd.Site), nil
 	case keyChanges && m.Changed != 0 && at.Sub(time.Unix(0, m.Changed)) < minKeyChangeInterval:
+		// The refusal is also stored as the member's Reason, so that an operator sees it.
 		out := refusal(wire.CodeForbidden,
 			"%s has changed its key a day ago or less: a person must look at it (fengsui site approve %s)", cmd.Site,
 			cmd.Site)

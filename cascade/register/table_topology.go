@@ -41,6 +41,7 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 		return nil, err
 	}
 	here := identity.Site(cmd.GetSite())
+	// Add a member for each unknown site that the document allows to connect here. The next loop sets its final state.
 	for _, site := range topo.Sites() {
 		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
@@ -75,11 +76,16 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
 	site := identity.Site(m.Site)
 	place := topo.Place(site)
+	// role is this site's role for the member, such as parent or backup. It is empty if the member may not connect
+	// here. place.Parent is empty if the document does not reposition the member.
 	role := topo.RoleOf(here, site)
 	sameKey := bytes.Equal(m.Key, place.Key)
 	switch {
+	// A pending, rejected or revoked member stays unchanged, unless the document gives it another key and this site has
+	// a role other than parent.
 	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
 		(sameKey || len(place.Key) == 0 || role == "" || role == topology.Parent):
+	// The member may not connect here, or it never enrolled here and the document no longer places it here.
 	case role == "" || place.Parent == "" && len(m.InviteId) == 0:
 		m.State = wire.EnrolMoved
 		m.Standby = false
@@ -87,16 +93,20 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
+	// The member is already a regular child, so this site's own record stands.
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
 	case place.Parent == "": // back at the parent where it enrolled
 		m.State = wire.EnrolApproved
 		m.Standby = false
 		m.Reason = ""
+	// The member's parent attests no key for it, so it cannot be authenticated.
 	case len(place.Key) == 0:
 		m.State = wire.EnrolMoved
 		m.Key = nil
 		m.Previous = nil
 		m.Reason = string(place.Parent) + " does not vouch for it"
+	// Admit the member with the document's key. Standby means that it may connect here although another site is its
+	// parent.
 	default:
 		if !sameKey {
 			m.Key = place.Key

@@ -32,7 +32,8 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// SignTopology signs a topology document. Verifiers accept only the top site's signature.
+// SignTopology signs a topology document, which the wire types call a chart. Verifiers accept only the top site's
+// signature.
 func SignTopology(doc *topology.Document, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(doc)
 	if err != nil {
@@ -169,6 +170,8 @@ func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity
 	})
 }
 
+// sendTopologyUpdates sends an offer at once and after every change, until ctx ends. theirs is the document that the
+// peer holds; an offer includes the stored document only if it differs.
 func (s *Server) sendTopologyUpdates(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart,
 ) error {
@@ -219,6 +222,8 @@ func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (
 	return nil
 }
 
+// exchangeTopology offers this site's document to a site above and commits the documents that it receives. If once is
+// set, it returns after the first reply, with an error if that site refuses to be the uplink.
 func (s *Server) exchangeTopology(ctx context.Context, conn net.Conn, once bool) error {
 	defer wire.Bind(ctx, conn)()
 	stored, err := readTopologyRecord(s.cfg.Ledger)

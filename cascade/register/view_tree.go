@@ -36,6 +36,8 @@ func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
 
 // reportsOf is like reportsByChild, but only for the given children.
 func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []*wire.Member) ([][]Report, error) {
+	// Only approved children count. A standby child, whose parent is another site, counts only while it is connected
+	// here.
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
 	})
@@ -49,6 +51,7 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 		if _, err := get(b, summaryKey(m.Site), reported); err != nil {
 			return nil, err
 		}
+		// The first entry is the child itself. Its parent, key and link state come from this site's own record.
 		child := reported.Sites[0]
 		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(),
 			m.GetLink().GetSince()
@@ -58,6 +61,8 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 			site := identity.Site(s.Site)
 			parent := identity.Site(s.Parent)
 			parentReport, hasParent := accepted[s.Parent]
+			// Skip a site if its parent was skipped, its code is reserved, or the topology does not allow the reported
+			// parent.
 			if !hasParent || s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
 				continue
 			}
@@ -166,6 +171,7 @@ func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.Sit
 		}
 	}
 	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
+	// Include each site's best report, provided that its parent was included from the same child.
 	for _, list := range all {
 		included := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
