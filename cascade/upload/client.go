@@ -76,15 +76,15 @@ type rejections struct {
 	reasons map[journal.Lane]string
 }
 
-func (r *rejections) set(l journal.Lane, reason string) {
+func (r *rejections) set(stream journal.Lane, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.reasons == nil {
 		r.reasons = map[journal.Lane]string{}
 	}
-	r.reasons[l] = reason
+	r.reasons[stream] = reason
 	if reason == "" {
-		delete(r.reasons, l)
+		delete(r.reasons, stream)
 	}
 }
 
@@ -92,8 +92,8 @@ func (r *rejections) set(l journal.Lane, reason string) {
 func (c *Client) Waits() (list []string) {
 	c.rejections.mu.Lock()
 	defer c.rejections.mu.Unlock()
-	for l, reason := range c.rejections.reasons {
-		if text := l.Class.Word() + ": " + reason; !slices.Contains(list, text) {
+	for stream, reason := range c.rejections.reasons {
+		if text := stream.Class.Word() + ": " + reason; !slices.Contains(list, text) {
 			list = append(list, text)
 		}
 	}
@@ -234,15 +234,15 @@ func newAckBatcher(cfg ClientConfig) *ackBatcher {
 
 // add notes that the parent holds the given pieces of stream l, and all of the stream's class before the given
 // position.
-func (a *ackBatcher) add(l journal.Lane, pieces journal.Ends, before, records uint64) {
+func (a *ackBatcher) add(stream journal.Lane, delivered journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	d := a.pending[l.Class]
+	d := a.pending[stream.Class]
 	if d == nil {
 		d = &delivery{streams: map[journal.Lane]journal.Ends{}}
-		a.pending[l.Class] = d
+		a.pending[stream.Class] = d
 	}
-	d.before, d.streams[l] = before, pieces
+	d.before, d.streams[stream] = before, delivered
 	a.records += records
 	if a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
 		a.signal()
@@ -322,9 +322,9 @@ func (a *ackBatcher) requeue(class wire.Class, old *delivery) {
 	if d == nil {
 		a.pending[class] = old
 	} else {
-		for l, pieces := range old.streams {
-			if d.streams[l] == nil {
-				d.streams[l] = pieces
+		for stream, delivered := range old.streams {
+			if d.streams[stream] == nil {
+				d.streams[stream] = delivered
 			}
 		}
 	}

@@ -45,8 +45,8 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 		return false, err
 	}
 	var p sendPlan
-	for _, l := range s.starvedStreams(&p, states) {
-		if err := s.continueStream(&p, l); err != nil {
+	for _, stream := range s.starvedStreams(&p, states) {
+		if err := s.continueStream(&p, stream); err != nil {
 			return false, err
 		}
 	}
@@ -63,13 +63,13 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.LaneState) (list
 		maxUsage = max(maxUsage, n)
 	}
 	for _, state := range states {
-		l := s.streams[state.Lane]
-		if l == nil {
+		stream := s.streams[state.Lane]
+		if stream == nil {
 			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
 			continue
 		}
-		if l.phase == phaseReady && state.Ends.Last() > l.parentEnds.Last() && s.usage[l.child] < maxUsage {
-			list = append(list, l)
+		if stream.phase == phaseReady && state.Ends.Last() > stream.parentEnds.Last() && s.usage[stream.child] < maxUsage {
+			list = append(list, stream)
 		}
 	}
 	slices.SortStableFunc(list, func(a, b *streamState) int { return cmp.Compare(s.usage[a.child], s.usage[b.child]) })
@@ -78,31 +78,31 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.LaneState) (list
 
 // continueStream plans the batches that follow the parent's end of a stream, until the window is full or the stream's
 // child has the highest usage.
-func (s *session) continueStream(p *sendPlan, l *streamState) error {
+func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	for {
 		s.mu.Lock()
-		end, ok := l.resumePoint()
+		end, ok := stream.resumePoint()
 		maxUsage := 0
 		for _, n := range s.usage {
 			maxUsage = max(maxUsage, n)
 		}
-		ok = ok && l.phase == phaseReady && s.windowHasSpace(sourceFairShare) && s.usage[l.child] < maxUsage
+		ok = ok && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && s.usage[stream.child] < maxUsage
 		s.mu.Unlock()
 		if !ok {
 			return nil
 		}
-		e, err := readFollowing(s.cfg.Ledger, l.Lane, end)
-		if err != nil || e == nil {
+		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, end)
+		if err != nil || entry == nil {
 			return err
 		}
 		s.mu.Lock()
 		// receive changed the stream in the meantime
-		if now, ok := l.resumePoint(); !ok || now != end || l.phase != phaseReady {
+		if current, ok := stream.resumePoint(); !ok || current != end || stream.phase != phaseReady {
 			s.mu.Unlock()
 			return nil
 		}
-		full, err := s.planEntry(p, e, sourceFairShare, map[journal.Lane]journal.Ends{})
-		after, _ := l.resumePoint()
+		full, err := s.planEntry(p, entry, sourceFairShare, map[journal.Lane]journal.Ends{})
+		after, _ := stream.resumePoint()
 		advanced := err == nil && !full && after != end
 		p.progressed = p.progressed || advanced
 		s.mu.Unlock()
@@ -115,9 +115,9 @@ func (s *session) continueStream(p *sendPlan, l *streamState) error {
 // resumePoint returns the newest point of our own chain at which the parent can continue. Its sequence number is 0
 // while the parent holds nothing.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
-	for _, t := range s.parentEnds {
-		if s.ownHeads[t.After] && t.Last > p.seq {
-			p = chainPoint{t.Last, t.After}
+	for _, branch := range s.parentEnds {
+		if s.ownHeads[branch.After] && branch.Last > p.seq {
+			p = chainPoint{branch.Last, branch.After}
 		}
 	}
 	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
@@ -139,12 +139,12 @@ type pacer struct {
 }
 
 // onAck adjusts the window after batch f is acknowledged. last is the number of the last batch sent.
-func (p *pacer) onAck(f *sentBatch, last uint64) {
-	switch waited := time.Since(f.at) - p.baseRTT; {
-	case waited > maxQueueDelay && f.number > p.shrunkAt:
+func (p *pacer) onAck(batch *sentBatch, last uint64) {
+	switch waited := time.Since(batch.at) - p.baseRTT; {
+	case waited > maxQueueDelay && batch.number > p.shrunkAt:
 		p.window = max(p.window/2, yieldBytes)
 		p.shrunkAt = last
 	case waited < maxQueueDelay/2:
-		p.window = min(p.window+f.bytes, wire.WindowBytes)
+		p.window = min(p.window+batch.bytes, wire.WindowBytes)
 	}
 }

@@ -27,8 +27,8 @@ type headProgress struct {
 
 // hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
 func (s *session) hasUnsentHeads() bool {
-	for _, l := range s.streams {
-		if l.phase != phaseRefused && !l.heads.awaitingOrigin && l.delivered.Last() > l.heads.seq {
+	for _, stream := range s.streams {
+		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin && stream.delivered.Last() > stream.heads.seq {
 			return true
 		}
 	}
@@ -39,8 +39,8 @@ func (s *session) hasUnsentHeads() bool {
 func (s *session) resumeHeadChecks() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, l := range s.streams {
-		l.heads.awaitingOrigin = false
+	for _, stream := range s.streams {
+		stream.heads.awaitingOrigin = false
 	}
 }
 
@@ -69,28 +69,28 @@ func (s *session) sendHeads() error {
 	now := time.Now()
 	var due []journal.Statement
 	s.mu.Lock()
-	for _, l := range s.streams {
-		last := l.delivered.Last()
-		if len(due) == maxHeadsPerRound || l.phase == phaseRefused || l.heads.awaitingOrigin || last <= l.heads.seq {
+	for _, stream := range s.streams {
+		last := stream.delivered.Last()
+		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin || last <= stream.heads.seq {
 			continue
 		}
-		quiet := l.heads.seen == last
-		l.heads.seen = last
-		if !quiet && now.Sub(l.heads.at) < headActiveInterval {
+		quiet := stream.heads.seen == last
+		stream.heads.seen = last
+		if !quiet && now.Sub(stream.heads.at) < headActiveInterval {
 			continue
 		}
-		l.heads.at = now
-		if l.Origin == s.cfg.Origin {
-			l.heads.seq = last
+		stream.heads.at = now
+		if stream.Origin == s.cfg.Origin {
+			stream.heads.seq = last
 		}
-		for _, p := range l.delivered {
-			if p.Last == last {
+		for _, branch := range stream.delivered {
+			if branch.Last == last {
 				due = append(due, journal.Statement{
 					Kind: journal.Headed,
 					By:   s.cfg.Origin,
-					Lane: l.Lane,
+					Lane: stream.Lane,
 					Seq:  last,
-					Head: p.After,
+					Head: branch.After,
 					At:   now.UnixNano(),
 				})
 				break
@@ -98,21 +98,21 @@ func (s *session) sendHeads() error {
 		}
 	}
 	s.mu.Unlock()
-	for _, d := range due {
+	for _, head := range due {
 		var signed *journal.Signed
 		var err error
-		if d.Origin == s.cfg.Origin {
-			signed, err = d.Sign(s.cfg.Signer)
-		} else if signed, err = readHead(s.cfg.Ledger, d.Lane); err == nil {
+		if head.Origin == s.cfg.Origin {
+			signed, err = head.Sign(s.cfg.Signer)
+		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
 			if s.isFromFormerRoot(signed) { // its origin signs it again after joining the current tree
 				signed = nil
 			}
-			if !s.claimRelayedHead(d.Lane, signed) {
+			if !s.claimRelayedHead(head.Lane, signed) {
 				continue
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("submitting the head of stream %s: %w", d.Lane, err)
+			return fmt.Errorf("submitting the head of stream %s: %w", head.Lane, err)
 		}
 		if err := s.conn.Write(&wire.UploadUp{
 			Body: &wire.UploadUp_Head{Head: &wire.Statement{Signed: signed.Encode()}},
@@ -125,61 +125,61 @@ func (s *session) sendHeads() error {
 
 // claimRelayedHead reports whether a head signed by the origin should be sent, and if so marks it as sent. The head
 // must be new to the parent, and the parent must hold all records before it.
-func (s *session) claimRelayedHead(k journal.Lane, signed *journal.Signed) bool {
+func (s *session) claimRelayedHead(id journal.Lane, signed *journal.Signed) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	l := s.streams[k]
-	l.heads.awaitingOrigin = signed == nil || signed.Seq < l.delivered.Last()
-	if signed == nil || signed.Seq <= l.heads.seq || signed.Seq > l.delivered.Last() {
+	stream := s.streams[id]
+	stream.heads.awaitingOrigin = signed == nil || signed.Seq < stream.delivered.Last()
+	if signed == nil || signed.Seq <= stream.heads.seq || signed.Seq > stream.delivered.Last() {
 		return false
 	}
-	l.heads.seq = signed.Seq
+	stream.heads.seq = signed.Seq
 	return true
 }
 
 // verifyStatement decodes and verifies the parent's signed statement about a stream.
 func (s *session) verifyStatement(m *wire.Statement, kind byte) (*journal.Signed, error) {
-	v, err := journal.DecodeSigned(m.GetSigned())
+	signed, err := journal.DecodeSigned(m.GetSigned())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "a statement of the parent: %w", err)
 	}
-	if err := v.Verify(s.cfg.Trust); err != nil {
-		return nil, wire.Refuse(wire.CodeSignature, "a statement of the parent about lane %s: %w", v.Lane, err)
+	if err := signed.Verify(s.cfg.Trust); err != nil {
+		return nil, wire.Refuse(wire.CodeSignature, "a statement of the parent about lane %s: %w", signed.Lane, err)
 	}
-	if v.Kind != kind || !topology.Outranks(v.By, s.cfg.Origin) {
-		return nil, wire.Refuse(wire.CodeMalformed, "a statement of kind %d by %s", v.Kind, v.By)
+	if signed.Kind != kind || !topology.Outranks(signed.By, s.cfg.Origin) {
+		return nil, wire.Refuse(wire.CodeMalformed, "a statement of kind %d by %s", signed.Kind, signed.By)
 	}
-	return v, nil
+	return signed, nil
 }
 
 // handleGrant verifies the parent's grant for an epoch and queues it for storage.
-func (s *session) handleGrant(l *streamState, m *wire.Statement) error {
-	v, err := s.verifyStatement(m, journal.Granted)
+func (s *session) handleGrant(stream *streamState, m *wire.Statement) error {
+	grant, err := s.verifyStatement(m, journal.Granted)
 	if err != nil {
 		return err
 	}
-	if v.Origin != l.Origin || v.Epoch != l.Epoch {
-		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", v.Origin, v.Epoch, l.Lane)
+	if grant.Origin != stream.Origin || grant.Epoch != stream.Epoch {
+		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", grant.Origin, grant.Epoch, stream.Lane)
 	}
-	s.unsaved = append(s.unsaved, v)
+	s.unsaved = append(s.unsaved, grant)
 	return nil
 }
 
 // handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage if that head is
 // ours.
 func (s *session) handleReceipt(m *wire.Statement) error {
-	v, err := s.verifyStatement(m, journal.Receipts)
+	receipt, err := s.verifyStatement(m, journal.Receipts)
 	if err != nil {
 		return err
 	}
-	held, _, away, err := readChainPoints(s.cfg.Ledger, v.Lane, []chainPoint{{v.Seq, v.Head}})
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, receipt.Lane, []chainPoint{{receipt.Seq, receipt.Head}})
 	if err != nil {
 		return err
 	}
-	if !held[0] && !away {
-		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", v.Lane,
-			v.Seq)
+	if !held[0] && !archived {
+		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", receipt.Lane,
+			receipt.Seq)
 	}
-	s.unsaved = append(s.unsaved, v)
+	s.unsaved = append(s.unsaved, receipt)
 	return nil
 }

@@ -18,36 +18,36 @@ type sendPlan struct {
 	err        error
 }
 
-// sendPlan examines the entries of cursor w until they run out or the window is full. If w has no pending entries, it
+// planFromCursor examines the entries of cursor w until they run out or the window is full. If w has no pending entries, it
 // uses list, which was read for the position requested and begins at from.
-func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.Entry) (p sendPlan) {
+func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(w.pending) == 0 {
-		if w.next != requested {
+	if len(cur.pending) == 0 {
+		if cur.next != requested {
 			return p // receive moved the cursor in the meantime
 		}
-		w.next, w.pending = from, list
+		cur.next, cur.pending = from, list
 	}
 	defer func() {
-		for _, l := range p.held {
-			s.acks.add(l.Lane, l.delivered, s.ackedPosition(), 0)
+		for _, stream := range p.held {
+			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), 0)
 		}
 	}()
-	by := sourceOldest
-	if w == &s.high {
-		by = sourceNewest
+	source := sourceOldest
+	if cur == &s.high {
+		source = sourceNewest
 	}
-	mine := map[journal.Lane]journal.Ends{}
-	for len(w.pending) > 0 {
-		e := w.pending[0]
-		if w == &s.low && s.low.end > 0 && e.Position >= s.low.end {
+	localEnds := map[journal.Lane]journal.Ends{}
+	for len(cur.pending) > 0 {
+		e := cur.pending[0]
+		if cur == &s.low && s.low.end > 0 && e.Position >= s.low.end {
 			s.low = cursor{next: s.high.next, pending: s.high.pending}
 			s.high = cursor{}
 			p.progressed = true
 			return p
 		}
-		full, err := s.planEntry(&p, e, by, mine)
+		full, err := s.planEntry(&p, e, source, localEnds)
 		if err != nil {
 			p.err = err
 			return p
@@ -56,8 +56,8 @@ func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.En
 			s.windowFull = true
 			return p
 		}
-		w.pending = w.pending[1:]
-		w.next = e.Position + uint64(e.Records)
+		cur.pending = cur.pending[1:]
+		cur.next = e.Position + uint64(e.Records)
 		p.progressed = true
 	}
 	return p
@@ -65,76 +65,76 @@ func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.En
 
 // planEntry decides what to do with one entry. full reports that the entry must wait for space in the window.
 func (s *session) planEntry(
-	p *sendPlan, e *journal.Entry, by batchSource, mine map[journal.Lane]journal.Ends,
+	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Lane]journal.Ends,
 ) (full bool, err error) {
-	l := s.streams[e.Lane]
-	if l == nil {
-		l = s.addStream(e.Lane)
-		p.newStreams = append(p.newStreams, l)
+	stream := s.streams[e.Lane]
+	if stream == nil {
+		stream = s.addStream(e.Lane)
+		p.newStreams = append(p.newStreams, stream)
 	}
 	link := e.Link()
 	switch {
-	case l.phase == phaseAsking && len(l.asked) < wire.AskPlacesMax && slices.Contains(p.asks, l):
+	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.asks, stream):
 		// add to the pending request
-		l.asked = append(l.asked, chainPoint{link.Last, link.After})
+		stream.asked = append(stream.asked, chainPoint{link.Last, link.After})
 		return false, nil
-	case l.phase != phaseReady:
-		l.skip(e.Position)
+	case stream.phase != phaseReady:
+		stream.skip(e.Position)
 		return false, nil
 	}
 	fate := journal.Missing
-	if l.parentEnds.Meets(link) {
-		ends, known := mine[e.Lane]
+	if stream.parentEnds.Meets(link) {
+		ends, known := localEnds[e.Lane]
 		if !known {
-			k, err := readStream(s.cfg.Ledger, e.Lane)
+			info, err := readStream(s.cfg.Ledger, e.Lane)
 			if err != nil {
 				return false, err
 			}
-			ends = k.Ends
-			mine[e.Lane] = ends
+			ends = info.Ends
+			localEnds[e.Lane] = ends
 		}
-		fate = l.classify(link, ends)
+		fate = stream.classify(link, ends)
 	}
 	switch fate {
 	case journal.Held:
-		if l.inFlight > 0 &&
-			slices.ContainsFunc(s.inFlight, func(f sentBatch) bool { return f.stream == l && f.link == link }) {
+		if stream.inFlight > 0 &&
+			slices.ContainsFunc(s.inFlight, func(f sentBatch) bool { return f.stream == stream && f.link == link }) {
 			return false, nil // sent out of order and not acknowledged yet
 		}
-		l.delivered = l.delivered.With(link)
-		if !slices.Contains(p.held, l) {
-			p.held = append(p.held, l)
+		stream.delivered = stream.delivered.With(link)
+		if !slices.Contains(p.held, stream) {
+			p.held = append(p.held, stream)
 		}
 		return false, nil
 	case journal.Doubt:
-		l.phase, l.asked = phaseAsking, []chainPoint{{link.Last, link.After}}
-		l.skip(e.Position)
-		p.asks = append(p.asks, l)
+		stream.phase, stream.asked = phaseAsking, []chainPoint{{link.Last, link.After}}
+		stream.skip(e.Position)
+		p.asks = append(p.asks, stream)
 		return false, nil
 	}
-	if !s.windowHasSpace(by) {
+	if !s.windowHasSpace(source) {
 		return true, nil
 	}
-	return false, s.planBatch(p, l, e, link, by)
+	return false, s.planBatch(p, stream, e, link, source)
 }
 
 // windowHasSpace reports whether the source may send another batch. The whole window is available unless a more urgent
 // class has something to send. Each cursor gets half while there are two, and one batch is always allowed.
-func (s *session) windowHasSpace(by batchSource) bool {
+func (s *session) windowHasSpace(source batchSource) bool {
 	limit := s.pacer.window
 	for i := range s.class.Rank() {
 		if s.busy[i].Load() {
 			limit = min(limit, yieldBytes)
 		}
 	}
-	if s.low.end > 0 || by == sourceFairShare {
+	if s.low.end > 0 || source == sourceFairShare {
 		limit /= 2
 	}
-	return s.inFlightBytes[by] == 0 || s.inFlightBytes[by] < limit && len(s.inFlight) < wire.WindowBatches
+	return s.inFlightBytes[source] == 0 || s.inFlightBytes[source] < limit && len(s.inFlight) < wire.WindowBatches
 }
 
 // planBatch adds an entry to p as a batch and marks it as in flight.
-func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link journal.Link, by batchSource) error {
+func (s *session) planBatch(p *sendPlan, stream *streamState, e *journal.Entry, link journal.Link, source batchSource) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	if e.Gap != nil {
 		b.Gap = &wire.Gap{
@@ -148,15 +148,15 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 		packed, err := s.cfg.Codec.Packed(e, s.cfg.Sealer)
 		if err != nil {
 			// Omitting the batch would leave a hole that looks like data loss.
-			s.suspendStream(l, e.Position, "a batch cannot be opened", err)
+			s.suspendStream(stream, e.Position, "a batch cannot be opened", err)
 			return nil
 		}
 		b.Packed = packed
 	}
-	seen, ok := l.markSent(link, by == sourceNewest)
+	seen, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
-		if l.stuckAt == 0 || e.Position < l.stuckAt {
-			l.stuckAt = e.Position
+		if stream.stuckAt == 0 || e.Position < stream.stuckAt {
+			stream.stuckAt = e.Position
 		}
 		return nil
 	}
@@ -166,18 +166,18 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 	s.startReplyTimer()
 	s.lastBatchNumber++
 	b.Number = s.lastBatchNumber
-	f := sentBatch{
-		stream:   l,
+	sent := sentBatch{
+		stream:   stream,
 		link:     link,
 		position: e.Position,
 		number:   b.Number,
 		bytes:    len(b.Packed) + 200,
-		source:   by,
+		source:   source,
 		at:       time.Now(),
 	}
-	s.inFlight = append(s.inFlight, f)
-	s.inFlightBytes[by] += f.bytes
-	s.chargeChild(l.child, f.bytes)
+	s.inFlight = append(s.inFlight, sent)
+	s.inFlightBytes[source] += sent.bytes
+	s.chargeChild(stream.child, sent.bytes)
 	s.stats.batches.Add(1)
 	s.stats.records.Add(link.Records())
 	p.batches = append(p.batches, b)
@@ -186,18 +186,18 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 
 // suspendStream pauses a stream until the next retry, while other streams continue. position is where to resume, or 0
 // if no entry is known to be waiting.
-func (s *session) suspendStream(l *streamState, position uint64, reason string, err error) {
-	if l.phase != phaseRefused {
+func (s *session) suspendStream(stream *streamState, position uint64, reason string, err error) {
+	if stream.phase != phaseRefused {
 		s.stats.refused.Add(1)
-		s.cfg.Logger.Error("upload: a stream is waiting and will be retried in a minute", "lane", l.Lane.String(),
+		s.cfg.Logger.Error("upload: a stream is waiting and will be retried in a minute", "lane", stream.Lane.String(),
 			"why", reason, "err", err)
 	}
 	if code := wire.CodeOf(err); code == wire.CodeBusy || code == wire.CodeConflict {
-		s.rejections.set(l.Lane, err.Error())
+		s.rejections.set(stream.Lane, err.Error())
 	}
-	l.phase = phaseRefused
+	stream.phase = phaseRefused
 	if position > 0 {
-		l.skip(position)
+		stream.skip(position)
 	}
 }
 
@@ -205,10 +205,10 @@ func (s *session) suspendStream(l *streamState, position uint64, reason string, 
 func (s *session) retryRefused() error {
 	var list []*streamState
 	s.mu.Lock()
-	for _, l := range s.streams {
-		if l.phase == phaseRefused && l.inFlight == 0 {
-			l.phase = phaseHello
-			list = append(list, l)
+	for _, stream := range s.streams {
+		if stream.phase == phaseRefused && stream.inFlight == 0 {
+			stream.phase = phaseHello
+			list = append(list, stream)
 		}
 	}
 	s.mu.Unlock()
@@ -222,14 +222,14 @@ func (s *session) writePlan(p sendPlan) error {
 			return err
 		}
 	}
-	for _, l := range p.asks {
+	for _, stream := range p.asks {
 		s.mu.Lock()
-		ask := &wire.UploadAsk{Origin: string(l.Origin), Epoch: l.Epoch}
-		for _, a := range l.asked {
+		ask := &wire.UploadAsk{Origin: string(stream.Origin), Epoch: stream.Epoch}
+		for _, a := range stream.asked {
 			ask.Places = append(ask.Places, &wire.Place{Seq: a.seq, Head: a.head[:]})
 		}
 		s.startReplyTimer()
-		s.pendingAsks = append(s.pendingAsks, l)
+		s.pendingAsks = append(s.pendingAsks, stream)
 		s.mu.Unlock()
 		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Ask{Ask: ask}}); err != nil {
 			return err
@@ -247,12 +247,12 @@ func (s *session) ackedPosition() uint64 {
 	for i := range s.inFlight {
 		safe = min(safe, s.inFlight[i].position)
 	}
-	for _, l := range s.streams {
-		if l.retryFrom > 0 {
-			safe = min(safe, l.retryFrom)
+	for _, stream := range s.streams {
+		if stream.retryFrom > 0 {
+			safe = min(safe, stream.retryFrom)
 		}
-		if l.stuckAt > 0 {
-			safe = min(safe, l.stuckAt)
+		if stream.stuckAt > 0 {
+			safe = min(safe, stream.stuckAt)
 		}
 	}
 	return safe

@@ -65,23 +65,23 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 		s.pacer.baseRTT = time.Since(s.pacer.helloSentAt)
 		s.stats.sessions.Add(1)
 	}
-	for i, l := range s.pendingHellos[0] {
-		k := m.GetLanes()[i]
-		if streamFromWire(k, s.class) != l.Lane {
-			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, k.GetOrigin(),
-				k.GetEpoch(), l.Lane)
+	for i, stream := range s.pendingHellos[0] {
+		reply := m.GetLanes()[i]
+		if streamFromWire(reply, s.class) != stream.Lane {
+			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, reply.GetOrigin(),
+				reply.GetEpoch(), stream.Lane)
 		}
-		if k.GetCode() != wire.CodeOK {
-			s.suspendStream(l, l.retryFrom, "the parent takes nothing of it",
-				(&wire.Status{Code: k.GetCode(), Text: cmp.Or(k.GetReason(), "asked for its ends")}).Err())
+		if reply.GetCode() != wire.CodeOK {
+			s.suspendStream(stream, stream.retryFrom, "the parent takes nothing of it",
+				(&wire.Status{Code: reply.GetCode(), Text: cmp.Or(reply.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
-		for _, g := range k.GetGrants() {
-			if err := s.handleGrant(l, g); err != nil {
+		for _, g := range reply.GetGrants() {
+			if err := s.handleGrant(stream, g); err != nil {
 				return err
 			}
 		}
-		if err := s.reconcileStream(l, endsFromWire(k.GetStrands())); err != nil {
+		if err := s.reconcileStream(stream, endsFromWire(reply.GetStrands())); err != nil {
 			return err
 		}
 	}
@@ -90,38 +90,38 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 }
 
 // reconcileStream compares the parent's ends of a stream with the deliveries that this site has recorded.
-func (s *session) reconcileStream(l *streamState, theirs journal.Ends) error {
-	k, err := readStream(s.cfg.Ledger, l.Lane)
+func (s *session) reconcileStream(stream *streamState, theirs journal.Ends) error {
+	info, err := readStream(s.cfg.Ledger, stream.Lane)
 	if err != nil {
 		return err
 	}
-	l.delivered = k.Above
-	regressed := slices.ContainsFunc(k.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
+	stream.delivered = info.Above
+	regressed := slices.ContainsFunc(info.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
 	if regressed {
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
-			"lane", l.Lane.String())
+			"lane", stream.Lane.String())
 	}
-	if regressed || k.Ends.Twice() { // with two epochs in one stream, sequence numbers do not show which was delivered
-		l.delivered = nil
-		l.skip(1)
+	if regressed || info.Ends.Twice() { // with two epochs in one stream, sequence numbers do not show which was delivered
+		stream.delivered = nil
+		stream.skip(1)
 	}
-	return s.resyncStream(l, theirs)
+	return s.resyncStream(stream, theirs)
 }
 
 // resyncStream adopts the parent's ends and resumes the stream.
-func (s *session) resyncStream(l *streamState, theirs journal.Ends) error {
-	ours, err := s.matchOwnHeads(l.Lane, theirs)
+func (s *session) resyncStream(stream *streamState, theirs journal.Ends) error {
+	ours, err := s.matchOwnHeads(stream.Lane, theirs)
 	if err != nil {
-		s.suspendStream(l, l.retryFrom, "what the parent holds of it cannot be looked up here", err)
+		s.suspendStream(stream, stream.retryFrom, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
-	l.reset(theirs, ours)
-	s.rejections.set(l.Lane, "")
-	if l.Origin == s.cfg.Origin && slices.Contains(ours, false) {
-		s.suspectedForks = append(s.suspectedForks, l)
+	stream.reset(theirs, ours)
+	s.rejections.set(stream.Lane, "")
+	if stream.Origin == s.cfg.Origin && slices.Contains(ours, false) {
+		s.suspectedForks = append(s.suspectedForks, stream)
 	}
-	if again := l.retryFrom; again > 0 {
-		l.retryFrom = 0
+	if again := stream.retryFrom; again > 0 {
+		stream.retryFrom = 0
 		s.rewind(again)
 	}
 	return nil
@@ -140,13 +140,13 @@ func (s *session) rewind(position uint64) {
 // handleBatchAck handles the reply to batches, which lists the parent's ends after it committed them.
 func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	parentEnds := map[journal.Lane]journal.Ends{}
-	for _, k := range m.GetLanes() {
-		parentEnds[streamFromWire(k, s.class)] = endsFromWire(k.GetStrands())
+	for _, reply := range m.GetLanes() {
+		parentEnds[streamFromWire(reply, s.class)] = endsFromWire(reply.GetStrands())
 	}
 	for _, r := range m.GetRefused() {
 		for i := range s.inFlight {
-			if f := &s.inFlight[i]; f.number == r.GetNumber() {
-				s.suspendStream(f.stream, f.position, "the parent refused a batch",
+			if batch := &s.inFlight[i]; batch.number == r.GetNumber() {
+				s.suspendStream(batch.stream, batch.position, "the parent refused a batch",
 					(&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
 			}
 		}
@@ -154,26 +154,26 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	affected := []*streamState{}
 	records := uint64(0)
 	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
-		f := s.inFlight[0]
+		batch := s.inFlight[0]
 		s.inFlight = s.inFlight[1:]
-		s.inFlightBytes[f.source] -= f.bytes
-		s.pacer.onAck(&f, s.lastBatchNumber)
-		l := f.stream
-		l.inFlight--
-		if !slices.Contains(affected, l) {
-			affected = append(affected, l)
+		s.inFlightBytes[batch.source] -= batch.bytes
+		s.pacer.onAck(&batch, s.lastBatchNumber)
+		stream := batch.stream
+		stream.inFlight--
+		if !slices.Contains(affected, stream) {
+			affected = append(affected, stream)
 		}
-		theirs, reported := parentEnds[l.Lane]
-		if reported && slices.ContainsFunc(theirs, func(t journal.Link) bool {
-			return t.First <= f.link.First && f.link.Last <= t.Last && l.ownHeads[t.After]
+		theirs, reported := parentEnds[stream.Lane]
+		if reported && slices.ContainsFunc(theirs, func(branch journal.Link) bool {
+			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
 		}) {
-			l.delivered = l.delivered.With(f.link)
-			records += f.link.Records()
+			stream.delivered = stream.delivered.With(batch.link)
+			records += batch.link.Records()
 			continue
 		}
-		l.skip(f.position)
-		if l.phase == phaseReady {
-			l.phase = phaseResync
+		stream.skip(batch.position)
+		if stream.phase == phaseReady {
+			stream.phase = phaseResync
 			s.stats.rewinds.Add(1)
 		}
 	}
@@ -181,14 +181,14 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		s.progressed = true
 		s.stats.delivered.Add(records)
 	}
-	for _, l := range affected {
-		if theirs, reported := parentEnds[l.Lane]; reported && l.inFlight == 0 && l.phase != phaseRefused &&
-			l.phase != phaseAsking && (l.phase == phaseResync || !slices.Equal(theirs, l.parentEnds)) {
-			if err := s.resyncStream(l, theirs); err != nil {
+	for _, stream := range affected {
+		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 && stream.phase != phaseRefused &&
+			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
+			if err := s.resyncStream(stream, theirs); err != nil {
 				return err
 			}
 		}
-		s.acks.add(l.Lane, l.delivered, s.ackedPosition(), records)
+		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), records)
 		records = 0
 	}
 	return nil
@@ -200,27 +200,27 @@ func (s *session) handleHeld(m *wire.UploadHeld) error {
 		len(m.GetHeld()) != len(s.pendingAsks[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(m.GetHeld()))
 	}
-	l := s.pendingAsks[0]
+	stream := s.pendingAsks[0]
 	s.pendingAsks = s.pendingAsks[1:]
 	if code := m.GetEnds().GetCode(); code != wire.CodeOK {
-		s.suspendStream(l, l.retryFrom, "the parent cannot tell now what it holds of it",
+		s.suspendStream(stream, stream.retryFrom, "the parent cannot tell now what it holds of it",
 			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
-	asked, before := l.asked, l.heldByParent
-	same := slices.Equal(l.parentEnds, endsFromWire(m.GetEnds().GetStrands()))
-	if err := s.resyncStream(l, endsFromWire(m.GetEnds().GetStrands())); err != nil {
+	asked, previous := stream.asked, stream.heldByParent
+	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(m.GetEnds().GetStrands()))
+	if err := s.resyncStream(stream, endsFromWire(m.GetEnds().GetStrands())); err != nil {
 		return err
 	}
-	l.asked = nil
-	l.heldByParent = map[journal.Hash]bool{}
-	if same {
-		for head, held := range before {
-			l.heldByParent[head] = held
+	stream.asked = nil
+	stream.heldByParent = map[journal.Hash]bool{}
+	if endsUnchanged {
+		for head, held := range previous {
+			stream.heldByParent[head] = held
 		}
 	}
 	for i, p := range asked {
-		l.heldByParent[p.head] = m.GetHeld()[i]
+		stream.heldByParent[p.head] = m.GetHeld()[i]
 	}
 	return nil
 }

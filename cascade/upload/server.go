@@ -97,28 +97,28 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	v := &serverSession{Server: s, conn: wire.NewConn(conn), peer: peer, queue: make(chan incoming, wire.WindowBatches)}
+	ss := &serverSession{Server: s, conn: wire.NewConn(conn), peer: peer, queue: make(chan incoming, wire.WindowBatches)}
 	var err error
-	v.budget, err = s.acquireBudget(peer.Site)
+	ss.budget, err = s.acquireBudget(peer.Site)
 	if err != nil {
-		return v.end(err)
+		return ss.end(err)
 	}
 	defer func() {
-		v.budget.uncommitted.Release(v.uncommittedBytes.Load()) // batches that were read but will not be committed
-		s.releaseBudget(peer.Site, v.budget)
+		ss.budget.uncommitted.Release(ss.uncommittedBytes.Load()) // batches that were read but will not be committed
+		s.releaseBudget(peer.Site, ss.budget)
 	}()
 
 	var commitErr error
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() {
-		err := v.commitLoop(ctx)
-		commitErr = v.end(err)
+		err := ss.commitLoop(ctx)
+		commitErr = ss.end(err)
 		if err != nil {
 			cancel() // unblock the reader, which would deadlock with a peer that waits for us
 		}
 	})
-	readErr := task.Catch(func() error { return v.readLoop(ctx) })
-	close(v.queue)
+	readErr := task.Catch(func() error { return ss.readLoop(ctx) })
+	close(ss.queue)
 	wg.Wait() // frames already read are committed and answered before the end is sent
 	if p, ok := errors.AsType[*task.Panic](readErr); ok {
 		panic(p)
@@ -126,7 +126,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	if commitErr != nil {
 		return commitErr
 	}
-	return v.end(readErr)
+	return ss.end(readErr)
 }
 
 // end sends the peer the reason why the session ends, if the peer is still listening.

@@ -337,32 +337,32 @@ func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error
 }
 
 // handleHead stores a head signed by the origin, if it matches the chain held here, and replies with a receipt.
-func (ss *serverSession) handleHead(ctx context.Context, s *journal.Signed) error {
-	if s.Kind != journal.Headed || s.Class != ss.class || !ss.mayInspect(s.Origin) {
-		return wire.Refuse(wire.CodeMalformed, "head: a statement of kind %d about lane %s", s.Kind, s.Lane)
+func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) error {
+	if head.Kind != journal.Headed || head.Class != ss.class || !ss.mayInspect(head.Origin) {
+		return wire.Refuse(wire.CodeMalformed, "head: a statement of kind %d about lane %s", head.Kind, head.Lane)
 	}
-	if !ss.mayUpload(s.Origin) {
+	if !ss.mayUpload(head.Origin) {
 		return nil
 	}
-	if err := s.Verify(ss.cfg.Trust); err != nil {
-		return wire.Refuse(wire.CodeSignature, "head of lane %s: %w", s.Lane, err)
+	if err := head.Verify(ss.cfg.Trust); err != nil {
+		return wire.Refuse(wire.CodeSignature, "head of lane %s: %w", head.Lane, err)
 	}
-	held, archived, err := ss.waitForHead(ctx, s)
+	held, archived, err := ss.waitForHead(ctx, head)
 	if err != nil {
 		return err
 	}
 	if !held {
 		if !archived {
-			return ss.haltIfDiverged(ctx, s)
+			return ss.haltIfDiverged(ctx, head)
 		}
 		return nil
 	}
 	receipt, err := journal.Statement{
 		Kind: journal.Receipts,
 		By:   ss.cfg.Site,
-		Lane: s.Lane,
-		Seq:  s.Seq,
-		Head: s.Head,
+		Lane: head.Lane,
+		Seq:  head.Seq,
+		Head: head.Head,
 		At:   time.Now().UnixNano(),
 	}.Sign(ss.cfg.Signer)
 	if err != nil {
@@ -370,7 +370,7 @@ func (ss *serverSession) handleHead(ctx context.Context, s *journal.Signed) erro
 	}
 	if _, err := ss.proposeThrottled(ctx, ledger.Command{
 		Kind: journal.KindAttest,
-		Body: journal.AttestBody(s),
+		Body: journal.AttestBody(head),
 	}); err != nil {
 		return ss.unavailableError(ctx, "a signed head", err)
 	}
@@ -382,21 +382,21 @@ func (ss *serverSession) handleHead(ctx context.Context, s *journal.Signed) erro
 // waitForHead waits until this node's replica has reached a signed head, and reports whether the head is held. The wait
 // is needed because a follower acknowledges a batch before it applies it. The child sends each head only once per
 // session, so a replica that does not catch up ends the session.
-func (ss *serverSession) waitForHead(ctx context.Context, s *journal.Signed) (held, archived bool, err error) {
+func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) (held, archived bool, err error) {
 	for timeout := time.After(wire.ReceiptTimeout / 2); ; {
 		changed := ss.cfg.Ledger.Watch()
-		at, ends, archived, err := readChainPoints(ss.cfg.Ledger, s.Lane, []chainPoint{{s.Seq, s.Head}})
+		found, ends, archived, err := readChainPoints(ss.cfg.Ledger, head.Lane, []chainPoint{{head.Seq, head.Head}})
 		if err != nil {
 			return false, false, err
 		}
-		if at[0] || archived || ends.Last() >= s.Seq {
-			return at[0], archived, nil
+		if found[0] || archived || ends.Last() >= head.Seq {
+			return found[0], archived, nil
 		}
 		select {
 		case <-changed:
 		case <-timeout:
 			return false, false, wire.Refuse(wire.CodeUnavailable, "this node does not have lane %s up to %d yet",
-				s.Lane, s.Seq)
+				head.Lane, head.Seq)
 		case <-ctx.Done():
 			return false, false, ctx.Err()
 		}
@@ -404,58 +404,58 @@ func (ss *serverSession) waitForHead(ctx context.Context, s *journal.Signed) (he
 }
 
 // haltedMessage returns the instructions for operators about a disputed stream.
-func (ss *serverSession) haltedMessage(l journal.Lane) string {
+func (ss *serverSession) haltedMessage(stream journal.Lane) string {
 	return wire.Clip(fmt.Sprintf("%s is halted: %s signed another head of its records than the one %s got through %s, so somebody has changed records on the way. "+
-		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", l, l.Origin, ss.cfg.Site,
-		ss.peer.Site, ss.cfg.Site, l))
+		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", stream, stream.Origin, ss.cfg.Site,
+		ss.peer.Site, ss.cfg.Site, stream))
 }
 
 // haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
-func (ss *serverSession) haltIfDiverged(ctx context.Context, s *journal.Signed) error {
-	differs, state, err := readDispute(ss.cfg.Ledger, s)
+func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signed) error {
+	differs, state, err := readDispute(ss.cfg.Ledger, head)
 	if err != nil || !differs || state.Disputed > 0 {
 		return err
 	}
 	if _, err := ss.proposeThrottled(ctx, ledger.Command{
 		Kind: journal.KindHalt,
-		Body: journal.HaltBody(s),
+		Body: journal.HaltBody(head),
 	}); err != nil {
 		return ss.unavailableError(ctx, "that a lane is halted", err)
 	}
 	ss.stats.disputed.Add(1)
 	ss.cfg.Logger.Error("upload: a stream is halted and no more of its records are accepted", "child", ss.peer.Site,
-		"seq", s.Seq,
-		"why", ss.haltedMessage(s.Lane))
+		"seq", head.Seq,
+		"why", ss.haltedMessage(head.Lane))
 	return nil
 }
 
 // handleHello replies with the ends of the streams, read from this node's replica. If the replica lags, the child only
 // resends batches that change nothing.
 func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) error {
-	answer, reason := &wire.UploadEnds{Version: ss.version}, ss.cfg.Waits(ss.peer.Site, ss.class)
-	for _, l := range m.GetLanes() {
-		stream := streamFromWire(l, ss.class)
-		out := &wire.LaneEnds{Origin: l.GetOrigin(), Epoch: l.GetEpoch(), Code: wire.CodeOutOfScope}
+	answer, waitReason := &wire.UploadEnds{Version: ss.version}, ss.cfg.Waits(ss.peer.Site, ss.class)
+	for _, announced := range m.GetLanes() {
+		stream := streamFromWire(announced, ss.class)
+		out := &wire.LaneEnds{Origin: announced.GetOrigin(), Epoch: announced.GetEpoch(), Code: wire.CodeOutOfScope}
 		answer.Lanes = append(answer.Lanes, out)
 		if !ss.mayInspect(stream.Origin) {
 			continue
 		}
-		if reason != "" {
+		if waitReason != "" {
 			ss.stats.waits.Add(1)
-			out.Code, out.Reason = wire.CodeBusy, wire.Clip(reason)
+			out.Code, out.Reason = wire.CodeBusy, wire.Clip(waitReason)
 			continue
 		}
-		k, err := readStream(ss.cfg.Ledger, stream)
+		info, err := readStream(ss.cfg.Ledger, stream)
 		if err != nil {
 			return err
 		}
-		if k.Halted() {
+		if info.Halted() {
 			out.Code, out.Reason = wire.CodeConflict, ss.haltedMessage(stream)
 			continue
 		}
-		for _, epoch := range l.GetLives() {
+		for _, epoch := range announced.GetLives() {
 			var grant *journal.Signed
-			grant, err = ss.epochID(ctx, k, epoch)
+			grant, err = ss.ensureEpoch(ctx, info, epoch)
 			if err != nil {
 				break
 			}
@@ -474,30 +474,30 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()
 			continue
 		}
-		out.Strands = branchesToWire(k.Ends)
+		out.Strands = branchesToWire(info.Ends)
 	}
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
 }
 
-// epochID makes sure that a stream's epoch is on record. This site grants the epochs of a direct child. Any other epoch
+// ensureEpoch makes sure that a stream's epoch is on record. This site grants the epochs of a direct child. Any other epoch
 // must come with the grant of its origin's parent.
-func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life) (*journal.Signed, error) {
-	epochID := hashFromWire(l.GetLife())
-	for _, have := range k.epochs {
-		if have.Life == epochID {
-			if k.Origin == ss.peer.Site && l.GetGrant() == nil {
-				return have.Grant, nil // the child has not received its grant yet
+func (ss *serverSession) ensureEpoch(ctx context.Context, info streamInfo, announced *wire.Life) (*journal.Signed, error) {
+	epochID := hashFromWire(announced.GetLife())
+	for _, recorded := range info.epochs {
+		if recorded.Life == epochID {
+			if info.Origin == ss.peer.Site && announced.GetGrant() == nil {
+				return recorded.Grant, nil // the child has not received its grant yet
 			}
 			return nil, nil
 		}
 	}
-	if !ss.mayUpload(k.Origin) {
-		return nil, wire.Refuse(wire.CodeOutOfScope, "%s has moved away from %s", k.Origin, ss.peer.Site)
+	if !ss.mayUpload(info.Origin) {
+		return nil, wire.Refuse(wire.CodeOutOfScope, "%s has moved away from %s", info.Origin, ss.peer.Site)
 	}
 	var grant *journal.Signed
 	var err error
-	if k.Origin == ss.peer.Site {
-		about := journal.Lane{Origin: k.Origin, Epoch: k.Epoch}
+	if info.Origin == ss.peer.Site {
+		about := journal.Lane{Origin: info.Origin, Epoch: info.Epoch}
 		grant, err = journal.Statement{
 			Kind: journal.Granted,
 			By:   ss.cfg.Site,
@@ -505,29 +505,29 @@ func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life
 			Head: epochID,
 			At:   time.Now().UnixNano(),
 		}.Sign(ss.cfg.Signer)
-	} else if l.GetGrant() == nil {
+	} else if announced.GetGrant() == nil {
 		err = wire.Refuse(wire.CodeConflict, "no grant comes with it")
-	} else if grant, err = journal.DecodeSigned(l.GetGrant().GetSigned()); err == nil {
+	} else if grant, err = journal.DecodeSigned(announced.GetGrant().GetSigned()); err == nil {
 		if err = grant.Verify(ss.cfg.Trust); err != nil {
 			err = wire.Refuse(wire.CodeSignature, "its grant: %w", err)
-		} else if grant.Kind != journal.Granted || grant.Origin != k.Origin || grant.Epoch != k.Epoch ||
+		} else if grant.Kind != journal.Granted || grant.Origin != info.Origin || grant.Epoch != info.Epoch ||
 			grant.Head != epochID {
 			err = wire.Refuse(wire.CodeMalformed, "the grant is for another life")
-		} else if !ss.cfg.Tree.Carried(grant.By, k.Origin) {
-			err = wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, k.Origin)
+		} else if !ss.cfg.Tree.Carried(grant.By, info.Origin) {
+			err = wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, info.Origin)
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	kind, err := checkGrant(ss.cfg.Ledger, grant, k.Origin == ss.peer.Site)
+	kind, err := checkGrant(ss.cfg.Ledger, grant, info.Origin == ss.peer.Site)
 	if err != nil { // avoid a commit that would be refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
 	// other children may have used up the slots for this kind of command in the meantime
-	if errors.As(err, &refusal) && k.Origin == ss.peer.Site {
+	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
 		if next, refused := checkGrant(ss.cfg.Ledger, grant, true); refused == nil && next != kind {
 			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
 		}
@@ -538,7 +538,7 @@ func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life
 	if err != nil {
 		return nil, ss.unavailableError(ctx, "a grant", err)
 	}
-	if k.Origin != ss.peer.Site {
+	if info.Origin != ss.peer.Site {
 		grant = nil
 	}
 	return grant, nil

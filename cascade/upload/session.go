@@ -151,10 +151,10 @@ func (s *session) startNewestCursor() error {
 	return nil
 }
 
-func (s *session) addStream(l journal.Lane) *streamState {
-	n := &streamState{Lane: l, child: s.cfg.Child(l.Origin)}
-	s.streams[l] = n
-	return n
+func (s *session) addStream(id journal.Lane) *streamState {
+	stream := &streamState{Lane: id, child: s.cfg.Child(id.Origin)}
+	s.streams[id] = stream
+	return stream
 }
 
 // wait blocks until there may be something to send. It fails, ending the session, if a reply is outstanding for longer
@@ -173,8 +173,8 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 		defer t.Stop()
 		headsDue = t.C
 	}
-	for _, l := range s.streams {
-		needsRetry = needsRetry || l.phase == phaseRefused
+	for _, stream := range s.streams {
+		needsRetry = needsRetry || stream.phase == phaseRefused
 	}
 	if needsRetry {
 		if s.refusedSince.IsZero() {
@@ -221,28 +221,28 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 	for ; first || len(streams) > 0; first = false {
 		part := streams[:min(len(streams), wire.HelloStreamsMax)]
 		streams = streams[len(part):]
-		h := &wire.UploadHello{Version: wire.Version, Class: s.class}
-		for _, l := range part {
-			k, err := readStream(s.cfg.Ledger, l.Lane)
+		hello := &wire.UploadHello{Version: wire.Version, Class: s.class}
+		for _, stream := range part {
+			info, err := readStream(s.cfg.Ledger, stream.Lane)
 			if err != nil {
 				return err
 			}
-			if len(k.epochs) == 0 {
-				return fmt.Errorf("no epoch of stream %s is on record", l.Lane)
+			if len(info.epochs) == 0 {
+				return fmt.Errorf("no epoch of stream %s is on record", stream.Lane)
 			}
-			named := &wire.Lane{Origin: string(l.Origin), Epoch: l.Epoch}
-			for _, epoch := range k.epochs[:min(len(k.epochs), wire.EpochsMax)] {
-				one := &wire.Life{Life: epoch.Life[:]}
+			wireStream := &wire.Lane{Origin: string(stream.Origin), Epoch: stream.Epoch}
+			for _, epoch := range info.epochs[:min(len(info.epochs), wire.EpochsMax)] {
+				wireEpoch := &wire.Life{Life: epoch.Life[:]}
 				grant, err := s.grantFor(epoch)
 				if err != nil {
 					return err
 				}
 				if grant != nil {
-					one.Grant = &wire.Statement{Signed: grant.Encode()}
+					wireEpoch.Grant = &wire.Statement{Signed: grant.Encode()}
 				}
-				named.Lives = append(named.Lives, one)
+				wireStream.Lives = append(wireStream.Lives, wireEpoch)
 			}
-			h.Lanes = append(h.Lanes, named)
+			hello.Lanes = append(hello.Lanes, wireStream)
 		}
 		s.mu.Lock()
 		s.startReplyTimer()
@@ -251,7 +251,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 		}
 		s.pendingHellos = append(s.pendingHellos, part)
 		s.mu.Unlock()
-		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: h}}); err != nil {
+		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: hello}}); err != nil {
 			return err
 		}
 	}
@@ -274,24 +274,24 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	if err != nil {
 		return progressed, err
 	}
-	for _, w := range []*cursor{&s.high, &s.low} {
+	for _, cur := range []*cursor{&s.high, &s.low} {
 		s.mu.Lock()
-		idle := w == &s.high && s.low.end == 0
-		need := len(w.pending) == 0
-		requested := w.next
+		idle := cur == &s.high && s.low.end == 0
+		needsRead := len(cur.pending) == 0
+		requested := cur.next
 		s.mu.Unlock()
 		if idle {
 			continue
 		}
 		from := requested
 		list := []*journal.Entry(nil)
-		if need {
+		if needsRead {
 			list, from, err = s.readEntries(ctx, requested)
 			if err != nil {
 				return progressed, err
 			}
 		}
-		p := s.sendPlan(w, requested, from, list)
+		p := s.planFromCursor(cur, requested, from, list)
 		if p.err != nil {
 			return progressed, p.err
 		}
@@ -353,37 +353,37 @@ func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 
 // retrySkippedRun rewinds to the skipped run if the run has become readable.
 func (s *session) retrySkippedRun(ctx context.Context) {
-	u := s.skipped
-	if u.run == nil {
+	skipped := s.skipped
+	if skipped.run == nil {
 		return
 	}
-	if _, err := s.cfg.Away.Around(ctx, u.run, u.position); err != nil {
+	if _, err := s.cfg.Away.Around(ctx, skipped.run, skipped.position); err != nil {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.skipped = skippedRun{}
-	s.rewind(u.position)
+	s.rewind(skipped.position)
 }
 
 // runLedgerTasks does the work that receive has deferred because it needs the ledger: storing signed statements and
 // checking suspected forks.
 func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
-	store := s.unsaved
+	unsaved := s.unsaved
 	suspects := s.suspectedForks
 	s.unsaved, s.suspectedForks = nil, nil
 	s.mu.Unlock()
-	if len(store) > 0 {
+	if len(unsaved) > 0 {
 		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
 			Kind: journal.KindAttest,
-			Body: journal.AttestBody(store...),
+			Body: journal.AttestBody(unsaved...),
 		}); err != nil {
-			s.cfg.Logger.Warn("upload: the parent's receipts were not saved", "count", len(store), "err", err)
+			s.cfg.Logger.Warn("upload: the parent's receipts were not saved", "count", len(unsaved), "err", err)
 		}
 	}
-	for _, l := range suspects {
-		if err := s.checkFork(ctx, l); err != nil {
+	for _, stream := range suspects {
+		if err := s.checkFork(ctx, stream); err != nil {
 			return err
 		}
 	}
@@ -393,47 +393,47 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 // checkFork examines one of this site's own streams for which the parent holds a head that is not ours. Either this
 // replica lags, or another instance has written under the site's name, from a copy of its disk or before a restore. In
 // the latter case new records get a new epoch. Records that only this site holds are still uploaded.
-func (s *session) checkFork(ctx context.Context, l *streamState) error {
+func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	if err := s.cfg.Fresh(ctx); err != nil {
-		return fmt.Errorf("checking stream %s: %w", l.Lane, err)
+		return fmt.Errorf("checking stream %s: %w", stream.Lane, err)
 	}
 	s.mu.Lock()
-	theirs := l.parentEnds
+	theirs := stream.parentEnds
 	s.mu.Unlock()
-	ours, err := s.matchOwnHeads(l.Lane, theirs)
+	ours, err := s.matchOwnHeads(stream.Lane, theirs)
 	if err != nil || !slices.Contains(ours, false) {
 		return err
 	}
-	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != l.Epoch {
+	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != stream.Epoch {
 		return err
 	}
 	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{
 		Kind: journal.KindNewEpoch,
-		Body: journal.NewEpochBody(s.cfg.Origin, l.Epoch),
+		Body: journal.NewEpochBody(s.cfg.Origin, stream.Epoch),
 	}); err != nil {
 		return fmt.Errorf("starting a new epoch: %w", err)
 	}
 	s.stats.epochForks.Add(1)
 	s.cfg.Logger.Error("upload: this site has two histories: the parent holds records of its stream that never existed here; new records get a new epoch",
-		"lane", l.Lane.String())
+		"lane", stream.Lane.String())
 	return nil
 }
 
 // matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
-func (s *session) matchOwnHeads(l journal.Lane, theirs journal.Ends) ([]bool, error) {
+func (s *session) matchOwnHeads(stream journal.Lane, theirs journal.Ends) ([]bool, error) {
 	places := make([]chainPoint, 0, len(theirs))
 	for _, t := range theirs {
 		places = append(places, chainPoint{t.Last, t.After})
 	}
-	held, _, archived, err := readChainPoints(s.cfg.Ledger, l, places)
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, places)
 	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}
 	for i, p := range places {
 		if !held[i] {
-			held[i], err = s.cfg.Away.Holds(context.Background(), l, p.seq, p.head)
+			held[i], err = s.cfg.Away.Holds(context.Background(), stream, p.seq, p.head)
 			if err != nil {
-				return nil, fmt.Errorf("looking for a head of stream %s: %w", l, err)
+				return nil, fmt.Errorf("looking for a head of stream %s: %w", stream, err)
 			}
 		}
 	}

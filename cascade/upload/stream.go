@@ -56,10 +56,10 @@ func (s *streamState) skip(position uint64) {
 
 // classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. mine lists
 // the branches that this site holds.
-func (s *streamState) classify(link journal.Link, mine journal.Ends) journal.Fate {
-	f := journal.FateOf(mine, s.parentEnds, link, func(_ uint64, head journal.Hash) bool { return s.ownHeads[head] })
-	if f != journal.Doubt {
-		return f
+func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.Fate {
+	fate := journal.FateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool { return s.ownHeads[head] })
+	if fate != journal.Doubt {
+		return fate
 	}
 	held, known := s.heldByParent[link.After]
 	switch {
@@ -76,18 +76,18 @@ func (s *streamState) classify(link journal.Link, mine journal.Ends) journal.Fat
 // may not use the last one.
 func (s *streamState) markSent(link journal.Link, newer bool) (seen *journal.Hash, ok bool) {
 	extends := false
-	for _, t := range s.parentEnds {
-		extends = extends || t.Last+1 == link.First && t.After == link.Before
+	for _, branch := range s.parentEnds {
+		extends = extends || branch.Last+1 == link.First && branch.After == link.Before
 	}
-	var sum journal.Hash
+	var endsHash journal.Hash
 	if !extends {
 		if newer && len(s.parentEnds) >= journal.BranchesMax-1 {
 			return nil, false
 		}
-		sum = s.parentEnds.Hash()
-		seen = &sum
+		endsHash = s.parentEnds.Hash()
+		seen = &endsHash
 	}
-	next, taken := s.parentEnds.Take(link, sum)
+	next, taken := s.parentEnds.Take(link, endsHash)
 	if !taken {
 		return nil, false
 	}

@@ -13,39 +13,39 @@ import (
 )
 
 // view runs f on the journal's bucket, and names the subject in any error.
-func view(l *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
-	if err := l.View(f); err != nil {
+func view(handle *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
+	if err := handle.View(f); err != nil {
 		return fmt.Errorf("reading %s: %w", subject, err)
 	}
 	return nil
 }
 
-func readClasses(l *ledger.Handle) (list []wire.Class, err error) {
-	err = view(l, "the journals", func(b *bbolt.Bucket) (err error) {
+func readClasses(handle *ledger.Handle) (list []wire.Class, err error) {
+	err = view(handle, "the journals", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Classes(b)
 		return err
 	})
 	return list, err
 }
 
-func readClass(l *ledger.Handle, class wire.Class) (state *journal.ClassState, err error) {
-	err = view(l, "a journal", func(b *bbolt.Bucket) (err error) {
+func readClass(handle *ledger.Handle, class wire.Class) (state *journal.ClassState, err error) {
+	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		state, err = journal.ClassOf(b, class)
 		return err
 	})
 	return state, err
 }
 
-func readStreams(l *ledger.Handle, class wire.Class) (list []journal.Lane, err error) {
-	states, err := readStreamStates(l, class)
+func readStreams(handle *ledger.Handle, class wire.Class) (list []journal.Lane, err error) {
+	states, err := readStreamStates(handle, class)
 	for _, s := range states {
 		list = append(list, s.Lane)
 	}
 	return list, err
 }
 
-func readPage(l *ledger.Handle, class wire.Class, from uint64, maxBytes int) (page *journal.Page, err error) {
-	err = view(l, "a journal", func(b *bbolt.Bucket) (err error) {
+func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int) (page *journal.Page, err error) {
+	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		page, err = journal.Read(b, class, from, maxBytes)
 		return err
 	})
@@ -54,8 +54,8 @@ func readPage(l *ledger.Handle, class wire.Class, from uint64, maxBytes int) (pa
 
 // readNewest returns the position of the newest records if more than maxBytes follow position from. Otherwise it
 // returns 0.
-func readNewest(l *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
-	err = view(l, "a journal", func(b *bbolt.Bucket) error {
+func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
+	err = view(handle, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
 		if err != nil || backlogBytes <= maxBytes {
 			return err
@@ -70,8 +70,8 @@ func readNewest(l *ledger.Handle, class wire.Class, from, maxBytes uint64) (star
 }
 
 // readStreamStates returns the state of every stream of a class.
-func readStreamStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
-	err = view(l, "the lanes", func(b *bbolt.Bucket) (err error) {
+func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
+	err = view(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, class)
 		return err
 	})
@@ -79,9 +79,9 @@ func readStreamStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneS
 }
 
 // readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
-func readFollowing(l *ledger.Handle, k journal.Lane, p chainPoint) (e *journal.Entry, err error) {
-	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
-		e, err = journal.Following(b, k, p.seq, p.head)
+func readFollowing(handle *ledger.Handle, stream journal.Lane, p chainPoint) (e *journal.Entry, err error) {
+	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+		e, err = journal.Following(b, stream, p.seq, p.head)
 		return err
 	})
 	return e, err
@@ -93,15 +93,15 @@ type streamInfo struct {
 	epochs []journal.EpochInfo // those with the stream's epoch number
 }
 
-func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
-	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
-		out.LaneState, err = journal.StreamOf(b, k)
+func readStream(handle *ledger.Handle, stream journal.Lane) (out streamInfo, err error) {
+	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+		out.LaneState, err = journal.StreamOf(b, stream)
 		if err != nil {
 			return err
 		}
-		epochs, err := journal.Epochs(b, k.Origin)
+		epochs, err := journal.Epochs(b, stream.Origin)
 		for _, epoch := range epochs {
-			if epoch.Epoch == k.Epoch {
+			if epoch.Epoch == stream.Epoch {
 				out.epochs = append(out.epochs, epoch)
 			}
 		}
@@ -113,21 +113,21 @@ func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
 // readChainPoints reports which of the given points of a stream are held, and returns the stream's ends from the same
 // snapshot. archived is true if some points can only be looked up in archive segments.
 func readChainPoints(
-	l *ledger.Handle, k journal.Lane, places []chainPoint,
+	handle *ledger.Handle, stream journal.Lane, places []chainPoint,
 ) (held []bool, ends journal.Ends, archived bool, err error) {
-	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) error {
-		state, err := journal.StreamOf(b, k)
+	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
+		state, err := journal.StreamOf(b, stream)
 		if err != nil {
 			return err
 		}
 		ends = state.Ends
 		for _, p := range places {
-			at, inArchive, err := journal.Place(b, k, p.seq, p.head)
+			position, inArchive, err := journal.Place(b, stream, p.seq, p.head)
 			if err != nil {
 				return err
 			}
 			archived = archived || inArchive
-			held = append(held, at > 0 || hasEndAt(ends, p))
+			held = append(held, position > 0 || hasEndAt(ends, p))
 		}
 		return nil
 	})
@@ -135,8 +135,8 @@ func readChainPoints(
 }
 
 // readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
-func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
-	err = view(l, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
+func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
+	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		state, err = journal.StreamOf(b, s.Lane)
 		if err != nil {
 			return err
@@ -147,8 +147,8 @@ func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *jour
 	return differs, state, err
 }
 
-func readOwnEpoch(l *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
-	err = view(l, "the own site", func(b *bbolt.Bucket) (err error) {
+func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
+	err = view(handle, "the own site", func(b *bbolt.Bucket) (err error) {
 		origin, epoch, _, err = journal.Own(b)
 		return err
 	})
@@ -157,8 +157,8 @@ func readOwnEpoch(l *ledger.Handle) (origin identity.Site, epoch uint32, err err
 
 // checkGrant returns the kind of command that stores a grant, or the reason why the epoch cannot be granted now. child
 // is true if the epoch belongs to a direct child.
-func checkGrant(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
-	if err := view(l, "the lives on record", func(b *bbolt.Bucket) error {
+func checkGrant(handle *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
+	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
 		if child {
 			kind, refused = journal.AdmitsChild(b, grant, time.Now())
 		} else {
@@ -173,13 +173,13 @@ func checkGrant(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint1
 
 // readHead returns the newest head of a stream that its origin signed. It returns nil if two epochs share the stream,
 // because the parent may hold the other one.
-func readHead(l *ledger.Handle, k journal.Lane) (newest *journal.Signed, err error) {
-	err = view(l, "signed heads", func(b *bbolt.Bucket) error {
-		list, err := journal.Statements(b, journal.Headed, k)
+func readHead(handle *ledger.Handle, stream journal.Lane) (newest *journal.Signed, err error) {
+	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
+		list, err := journal.Statements(b, journal.Headed, stream)
 		if err != nil {
 			return err
 		}
-		state, err := journal.StreamOf(b, k)
+		state, err := journal.StreamOf(b, stream)
 		if err == nil && len(list) > 0 && !state.Ends.Twice() {
 			newest = list[len(list)-1]
 		}
