@@ -54,7 +54,7 @@ type ClientStats struct {
 	Rewinds   uint64 // unexpected replies: another sender came first, or a batch was refused
 	Failures  uint64 // sessions that ended with an error
 	Refused   uint64 // times the parent refused a stream; it is retried after a minute
-	Unread    uint64 // times a run could not be read from the archive and was skipped for a while
+	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
 	Lives     uint64 // times another copy of this site was found writing under its name
 }
 
@@ -76,6 +76,7 @@ type rejections struct {
 	reasons map[journal.Lane]string
 }
 
+// set records why the parent refuses a stream. An empty reason clears the entry.
 func (r *rejections) set(stream journal.Lane, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -232,8 +233,8 @@ func newAckBatcher(cfg ClientConfig) *ackBatcher {
 	return &ackBatcher{cfg: cfg, pending: map[wire.Class]*delivery{}, wake: make(chan struct{}, 1)}
 }
 
-// add notes that the parent holds the given pieces of stream l, and all of the stream's class before the given
-// position.
+// add records that the parent holds the delivered ranges of a stream, and everything in the stream's class before the
+// given position. records is the number of newly delivered records.
 func (a *ackBatcher) add(stream journal.Lane, delivered journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -244,6 +245,7 @@ func (a *ackBatcher) add(stream journal.Lane, delivered journal.Ends, before, re
 	}
 	d.before, d.streams[stream] = before, delivered
 	a.records += records
+	// Wake run if it should propose early, or if this may be the first pending acknowledgement, which starts its timer.
 	if a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
 		a.signal()
 	}
@@ -300,6 +302,7 @@ func (a *ackBatcher) propose(ctx context.Context) {
 	a.records = 0
 	a.mu.Unlock()
 	for class, d := range list {
+		// The KindAbove command records which entries the parent holds.
 		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{
 			Kind: journal.KindAbove,
 			Body: journal.AboveBody(class, d.before, d.streams),

@@ -96,7 +96,7 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 			return err
 		}
 		s.mu.Lock()
-		// receive changed the stream in the meantime
+		// Stop if the receive goroutine changed the stream while mu was released.
 		if current, ok := stream.resumePoint(); !ok || current != end || stream.phase != phaseReady {
 			s.mu.Unlock()
 			return nil
@@ -112,8 +112,8 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	}
 }
 
-// resumePoint returns the newest point of our own chain at which the parent can continue. Its sequence number is 0
-// while the parent holds nothing.
+// resumePoint returns the newest branch end at the parent that is also in our own chain. Its sequence number is 0 while
+// the parent holds nothing. ok is false if the parent holds later records that are not in our chain.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, branch := range s.parentEnds {
 		if s.ownHeads[branch.After] && branch.Last > p.seq {
@@ -138,7 +138,8 @@ type pacer struct {
 	shrunkAt    uint64        // number of the last batch planned when the window last shrank
 }
 
-// onAck adjusts the window after batch f is acknowledged. last is the number of the last batch sent.
+// onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
+// delay halves the window, at most once for the batches then in flight. A short delay grows it.
 func (p *pacer) onAck(batch *sentBatch, last uint64) {
 	switch waited := time.Since(batch.at) - p.baseRTT; {
 	case waited > maxQueueDelay && batch.number > p.shrunkAt:

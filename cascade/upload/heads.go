@@ -9,8 +9,9 @@ import (
 	"fengsui/federation/topology"
 )
 
-// A signed head covers all records before it, so one head serves many batches. A head is sent when a stream becomes
-// idle, and periodically while it is active. The parent replies with a receipt.
+// A head is the hash of a stream's chain up to some record. A signed head covers all records before it, so one head
+// serves many batches. A head is sent when a stream becomes idle, and periodically while it is active. The parent
+// replies with a receipt.
 const (
 	headIdleDelay      = time.Second
 	headActiveInterval = 10 * time.Second

@@ -18,8 +18,8 @@ type sendPlan struct {
 	err        error
 }
 
-// planFromCursor examines the entries of cursor w until they run out or the window is full. If w has no pending entries, it
-// uses list, which was read for the position requested and begins at from.
+// planFromCursor examines the entries of cur until they run out or the window is full. If cur has no pending entries,
+// it uses list, which was read for the position requested and begins at from.
 func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -41,6 +41,8 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*jo
 	localEnds := map[journal.Lane]journal.Ends{}
 	for len(cur.pending) > 0 {
 		e := cur.pending[0]
+		// The low cursor, which sends the backlog, has reached the position where the high cursor started on the newest
+		// records. Merge the two.
 		if cur == &s.low && s.low.end > 0 && e.Position >= s.low.end {
 			s.low = cursor{next: s.high.next, pending: s.high.pending}
 			s.high = cursor{}
@@ -63,7 +65,9 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*jo
 	return p
 }
 
-// planEntry decides what to do with one entry. full reports that the entry must wait for space in the window.
+// planEntry adds to p what one entry requires: a batch if the parent lacks the entry, or a request to the parent if
+// that is unknown. An entry whose stream is not ready is marked for retry. localEnds caches the branches that this site
+// holds of each stream. full reports that the entry must wait for space in the window.
 func (s *session) planEntry(
 	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Lane]journal.Ends,
 ) (full bool, err error) {
@@ -83,6 +87,7 @@ func (s *session) planEntry(
 		return false, nil
 	}
 	fate := journal.Missing
+	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers.
 	if stream.parentEnds.Meets(link) {
 		ends, known := localEnds[e.Lane]
 		if !known {
@@ -166,6 +171,7 @@ func (s *session) planBatch(p *sendPlan, stream *streamState, e *journal.Entry, 
 	s.startReplyTimer()
 	s.lastBatchNumber++
 	b.Number = s.lastBatchNumber
+	// The 200 extra bytes allow for the batch's fields other than its records.
 	sent := sentBatch{
 		stream:   stream,
 		link:     link,

@@ -38,6 +38,7 @@ func (s *session) handleReply(down *wire.UploadDown) error {
 	s.waitingSince = time.Now()
 	switch body := down.GetBody().(type) {
 	case *wire.UploadDown_Ends:
+		// Handled is the number of the last batch answered, so 0 marks the reply to a hello.
 		if body.Ends.GetHandled() == 0 {
 			return s.handleHelloReply(body.Ends)
 		}
@@ -95,14 +96,16 @@ func (s *session) reconcileStream(stream *streamState, theirs journal.Ends) erro
 	if err != nil {
 		return err
 	}
+	// Above lists the ranges that this site has recorded as held by the parent.
 	stream.delivered = info.Above
 	regressed := slices.ContainsFunc(info.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
 	if regressed {
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
 	}
-	if regressed || info.Ends.Twice() { // with two epochs in one stream, sequence numbers do not show which was delivered
+	if regressed || info.Ends.Twice() { // if branches overlap, sequence numbers do not show which one was delivered
 		stream.delivered = nil
+		// Examine the whole journal again, from its first position.
 		stream.skip(1)
 	}
 	return s.resyncStream(stream, theirs)
@@ -164,6 +167,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 			affected = append(affected, stream)
 		}
 		theirs, reported := parentEnds[stream.Lane]
+		// The batch was delivered if it lies within a branch at the parent that ends in our own chain. Otherwise it
+		// must be examined again.
 		if reported && slices.ContainsFunc(theirs, func(branch journal.Link) bool {
 			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
 		}) {
@@ -182,12 +187,14 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		s.stats.delivered.Add(records)
 	}
 	for _, stream := range affected {
+		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected.
 		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 && stream.phase != phaseRefused &&
 			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
 			if err := s.resyncStream(stream, theirs); err != nil {
 				return err
 			}
 		}
+		// records is the total for all streams, so it is passed only once.
 		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), records)
 		records = 0
 	}
@@ -214,6 +221,7 @@ func (s *session) handleHeld(m *wire.UploadHeld) error {
 	}
 	stream.asked = nil
 	stream.heldByParent = map[journal.Hash]bool{}
+	// Earlier replies remain valid only if the parent's ends have not changed.
 	if endsUnchanged {
 		for head, held := range previous {
 			stream.heldByParent[head] = held

@@ -25,14 +25,15 @@ type serverSession struct {
 	uncommittedBytes atomic.Int64 // acquired from the budget and not yet released
 }
 
-// incoming is a queued frame. Frames are answered in order of arrival.
+// incoming is a queued frame: a hello, a request about chain points, a signed head or a batch. Frames are answered in
+// order of arrival.
 type incoming struct {
 	hello   *wire.UploadHello
 	ask     *wire.UploadAsk
 	head    *journal.Signed
 	offer   *journal.Offer // validated and encrypted
 	refusal *wire.Refusal  // set if the batch will not be proposed
-	number  uint64         // batch number
+	number  uint64         // batch number, counted from 1; 0 if the frame is not a batch
 	bytes   int64          // acquired from the child's budget of uncommitted bytes
 }
 
@@ -106,6 +107,7 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 // session's other streams.
 func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	ss.stats.batches.Add(1)
+	// The 256 extra bytes allow for the batch's fields other than its records.
 	in := incoming{number: b.GetNumber(), bytes: int64(len(b.GetPacked()) + 256)}
 	stream := streamFromWire(b, ss.class)
 	refuse := func(code wire.Code, format string, args ...any) incoming {
@@ -453,6 +455,7 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 			out.Code, out.Reason = wire.CodeConflict, ss.haltedMessage(stream)
 			continue
 		}
+		// Lives lists the epochs that share this stream. Normally there is one.
 		for _, epoch := range announced.GetLives() {
 			var grant *journal.Signed
 			grant, err = ss.ensureEpoch(ctx, info, epoch)
@@ -479,8 +482,10 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
 }
 
-// ensureEpoch makes sure that a stream's epoch is on record. This site grants the epochs of a direct child. Any other epoch
-// must come with the grant of its origin's parent.
+// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. This site grants the epochs of
+// a direct child. Any other epoch must come with the grant of its origin's parent. The result is the grant to send to
+// the child, or nil if the child needs none. Fields named Life hold an epoch ID, a hash that distinguishes two epochs
+// with the same number.
 func (ss *serverSession) ensureEpoch(ctx context.Context, info streamInfo, announced *wire.Life) (*journal.Signed, error) {
 	epochID := hashFromWire(announced.GetLife())
 	for _, recorded := range info.epochs {
@@ -526,7 +531,8 @@ func (ss *serverSession) ensureEpoch(ctx context.Context, info streamInfo, annou
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
-	// other children may have used up the slots for this kind of command in the meantime
+	// Other children may have used up the slots for this kind of command in the meantime. Retry once if another kind
+	// applies now.
 	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
 		if next, refused := checkGrant(ss.cfg.Ledger, grant, true); refused == nil && next != kind {
 			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})

@@ -56,7 +56,8 @@ type session struct {
 	skipped         skippedRun     // written only by send
 }
 
-// skippedRun is the lowest position that was skipped because its run could not be read from the archive.
+// skippedRun is the lowest position that was skipped because its run (a range of entries archived as one segment file)
+// could not be read.
 type skippedRun struct {
 	run      *journal.Run // nil if nothing was skipped
 	position uint64
@@ -117,6 +118,7 @@ func (s *session) begin() error {
 	if err != nil {
 		return err
 	}
+	// The parent holds everything before the position Above.
 	s.low.next = state.Above
 	if err := s.startNewestCursor(); err != nil {
 		return err
@@ -232,6 +234,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 			}
 			wireStream := &wire.Lane{Origin: string(stream.Origin), Epoch: stream.Epoch}
 			for _, epoch := range info.epochs[:min(len(info.epochs), wire.EpochsMax)] {
+				// Life is the epoch ID, a hash that distinguishes two epochs with the same number.
 				wireEpoch := &wire.Life{Life: epoch.Life[:]}
 				grant, err := s.grantFor(epoch)
 				if err != nil {
@@ -276,6 +279,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	}
 	for _, cur := range []*cursor{&s.high, &s.low} {
 		s.mu.Lock()
+		// The high cursor is in use only while low.end marks the position where it started.
 		idle := cur == &s.high && s.low.end == 0
 		needsRead := len(cur.pending) == 0
 		requested := cur.next
@@ -311,6 +315,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entry, uint64, error) {
 	for {
 		page, err := readPage(s.cfg.Ledger, s.class, from, pageBytes)
+		// page.Away is set if the next entries are archived. It names their run.
 		if err != nil || page.Away == nil {
 			return page.Entries, from, err
 		}

@@ -31,7 +31,8 @@ func hasEndAt(e journal.Ends, p chainPoint) bool {
 	return false
 }
 
-// streamState is a session's view of one record stream.
+// streamState is a session's view of one record stream. A stream consists of branches (unbroken ranges of its hash
+// chain), which journal.Ends lists. A position counts records in the journal of the whole class, not within one stream.
 type streamState struct {
 	journal.Lane
 	child        identity.Site // the child whose share of the link the stream uses
@@ -54,8 +55,8 @@ func (s *streamState) skip(position uint64) {
 	}
 }
 
-// classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. mine lists
-// the branches that this site holds.
+// classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. localEnds
+// lists the branches that this site holds.
 func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.Fate {
 	fate := journal.FateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool { return s.ownHeads[head] })
 	if fate != journal.Doubt {
