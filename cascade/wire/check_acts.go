@@ -22,7 +22,8 @@ func (p *LogPlace) Check() error {
 	return firstError(checkPositive("seq", p.GetSeq()), checkDigest("head", p.GetHead()))
 }
 
-// Check implements Checker.
+// Check implements Checker. An act is something that a person did about a case, at the case's home site or at a site
+// above it.
 func (a *Act) Check() error {
 	return firstError(
 		checkName("topic", a.GetTopic()),

@@ -21,6 +21,7 @@ func (a *Alert) Check() error {
 	if err != nil {
 		return err
 	}
+	// Folds is set in an alert that summarizes the repeats of another alert. It holds that alert's ID.
 	if n := len(a.Folds); n != 0 && n != IDBytes {
 		return malformed("folds", "%d bytes, want 0 or %d", n, IDBytes)
 	}

@@ -60,7 +60,8 @@ func (q *Query) Check() error {
 	return nil
 }
 
-// Check implements Checker.
+// Check implements Checker. A Figure requests an aggregation: either the most frequent values of Field, or counts per
+// time Step, but not both.
 func (f *Figure) Check() error {
 	err := firstError(
 		checkText("field", f.GetField(), NameBytesMax),
@@ -73,7 +74,8 @@ func (f *Figure) Check() error {
 	return err
 }
 
-// Check implements Checker. Values come from logs, so they may contain any bytes.
+// Check implements Checker. Figures is the result of an aggregation. Its values come from logs, so they may contain any
+// bytes.
 func (f *Figures) Check() error {
 	for _, v := range f.GetValues() {
 		if err := checkMax("value: bytes", len(v.GetValue()), AggregateTextBytesMax); err != nil {

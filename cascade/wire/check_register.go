@@ -33,13 +33,14 @@ func (r *RenewRequest) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A WardRequest asks for the certificate of a site that was moved below the requester, which
+// cannot sign for that site's code itself.
 func (r *WardRequest) Check() error {
 	return firstError(checkMax("request: bytes", len(r.GetRequest()), CertBytesMax),
 		checkText("name", r.GetName(), NameBytesMax))
 }
 
-// Check implements Checker.
+// Check implements Checker. A ChartOffer may carry the site topology, signed by the top site.
 func (o *ChartOffer) Check() error {
 	if o == nil {
 		return malformed("offer", "missing")
@@ -192,6 +193,7 @@ func (s *SiteState) Check() error {
 		checkEach("counts", s.GetCounts()),
 		sanitizeField("version", &s.Version, NameBytesMax),
 		checkMax("key: bytes", len(s.GetKey()), DigestBytes),
+		// Owes lists the sites that have moved away from this one and whose records it has yet to hand over.
 		checkMax("owes: bytes", len(strings.Join(s.GetOwes(), " ")), 4*TextBytesMax),
 		sanitizeField("refuses", &s.Refuses, TextBytesMax),
 		sanitizeField("trouble", &s.Trouble, TextBytesMax),

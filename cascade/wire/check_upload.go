@@ -39,7 +39,7 @@ func (h *UploadHello) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A Lane names a record stream, and its Lives are the epochs that share the stream.
 func (l *Lane) Check() error {
 	return firstError(
 		checkSite("origin", l.GetOrigin()),
@@ -50,7 +50,7 @@ func (l *Lane) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A Life holds the ID of an epoch and, if the epoch has been granted, the grant.
 func (l *Life) Check() error {
 	return firstError(checkDigest("life", l.GetLife()), checkOptional("grant", l.GetGrant()))
 }
@@ -66,7 +66,7 @@ func (e *UploadEnds) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. LaneEnds lists the branches (Strands) of one stream that the parent holds.
 func (e *LaneEnds) Check() error {
 	if e.GetCode() <= 0 {
 		return malformed("code", "missing")
@@ -82,7 +82,7 @@ func (e *LaneEnds) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A Strand is a branch: an unbroken range of a stream's hash chain.
 func (s *Strand) Check() error {
 	if s.GetLast() < s.GetFirst() {
 		return malformed("last", "%d is before %d", s.GetLast(), s.GetFirst())
@@ -110,7 +110,7 @@ func (a *UploadAsk) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A Place is a sequence number with the hash of the chain up to that record.
 func (p *Place) Check() error {
 	return firstError(checkPositive("seq", p.GetSeq()), checkDigest("head", p.GetHead()))
 }

@@ -93,8 +93,8 @@ const (
 	PageRowsMax  = 256
 	PageBytesMax = 256 << 10
 
-	// ActBodyBytesMax caps the body of one act. PageActsMax caps the acts of one frame, to which PageBytesMax also
-	// applies.
+	// ActBodyBytesMax caps the body of one act (something that a person did about a case). PageActsMax caps the acts of
+	// one frame, to which PageBytesMax also applies.
 	ActBodyBytesMax = 64 << 10
 	PageActsMax     = 32
 

@@ -8,8 +8,8 @@ const (
 	VersionMin = 1
 )
 
-// CheckVersion decides about the version in a session's first frame and returns the one to
-// speak: the lower of both. A peer too old to be understood is refused with CodeVersion.
+// CheckVersion validates the version in a session's first frame and returns the version to use, which is the lower of
+// the peer's and ours. A peer that is too old is refused with CodeVersion.
 func CheckVersion(peer uint32) (uint32, error) {
 	switch {
 	case peer == 0:
