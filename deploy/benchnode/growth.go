@@ -59,43 +59,43 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 	}
 	table := "| MiB, median of quarter | 1 | 2 | 3 | 4 | peak | verdict |\n|---|---|---|---|---|---|---|\n"
 	var errs []error
-	small := 0
+	smallFiles := 0
 	for _, name := range slices.Sorted(maps.Keys(peaks)) {
-		q := quarterMedians(samples, name)
+		medians := quarterMedians(samples, name)
 		peak := peaks[name]
 		bound := bounds[name]
-		allowed := slack * fileSlack
+		allowedGrowth := slack * fileSlack
 		if name == nodeMemory || name == childMemory {
-			allowed = slack * memorySlack
+			allowedGrowth = slack * memorySlack
 		}
 		verdict := "flat"
-		switch flat := q[3]-q[2] <= q[2]/20+allowed; {
+		switch flat := medians[3]-medians[2] <= medians[2]/20+allowedGrowth; {
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
 			errs = append(errs, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
 		case bound > 0 && slack > 1:
 			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
-		case bound > 0 && (flat || hasNoNewPeak(samples, name, allowed)):
+		case bound > 0 && (flat || hasNoNewPeak(samples, name, allowedGrowth)):
 			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
 		case !flat:
 			verdict = "GROWS"
 			errs = append(errs,
-				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
+				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(medians[2]), inMiB(medians[3])))
 		case peak < mib/10:
-			small++
+			smallFiles++
 			continue
 		}
-		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(q[0]), inMiB(q[1]),
-			inMiB(q[2]), inMiB(q[3]), inMiB(peak), verdict)
+		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(medians[0]), inMiB(medians[1]),
+			inMiB(medians[2]), inMiB(medians[3]), inMiB(peak), verdict)
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
-		small, slack*fileSlack/mib, slack*memorySlack/mib)
+		smallFiles, slack*fileSlack/mib, slack*memorySlack/mib)
 	return table, errors.Join(errs...)
 }
 
 // hasNoNewPeak reports whether a fluctuating size peaks no higher in the last quarter than in the two quarters before
 // it.
-func hasNoNewPeak(samples []sample, name string, allowed int64) bool {
+func hasNoNewPeak(samples []sample, name string, allowedGrowth int64) bool {
 	peak := func(part []sample) (largest int64) {
 		for _, s := range part {
 			largest = max(largest, s[name])
@@ -103,7 +103,7 @@ func hasNoNewPeak(samples []sample, name string, allowed int64) bool {
 		return largest
 	}
 	before := peak(samples[len(samples)/4 : len(samples)*3/4])
-	return peak(samples[len(samples)*3/4:]) <= before+before/20+allowed
+	return peak(samples[len(samples)*3/4:]) <= before+before/20+allowedGrowth
 }
 
 // quarterMedians returns the median of each quarter of the samples.

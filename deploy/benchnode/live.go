@@ -44,36 +44,36 @@ func (b *bench) live(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var all []*liveTarget
-	for i, c := range []string{withNode, withBuiltin, withDetect, withSuricata} {
+	var targets []*liveTarget
+	for i, contestant := range []string{withNode, withBuiltin, withDetect, withSuricata} {
 		// To save time, only one node runs: the one with built-in detection, if it was selected.
-		if !b.has(c) || c == withSuricata && b.suricata == nil || c == withNode && b.has(withBuiltin) {
+		if !b.has(contestant) || contestant == withSuricata && b.suricata == nil || contestant == withNode && b.has(withBuiltin) {
 			continue
 		}
-		progress("live: starting %s", c)
-		l, err := b.listen(ctx, c, strconv.Itoa(i), s.mtu)
+		progress("live: starting %s", contestant)
+		target, err := b.listen(ctx, contestant, strconv.Itoa(i), s.mtu)
 		if err != nil {
 			return err
 		}
-		defer l.stop()
-		all = append(all, l)
+		defer target.stop()
+		targets = append(targets, target)
 	}
 	for round := range b.rounds {
-		for _, l := range all {
-			best, limited, err := highestRate(l.rate, func(rate float64) (sendRate, float64, error) {
-				return l.trial(ctx, s, b.livePackets, rate)
+		for _, target := range targets {
+			best, limited, err := highestRate(target.rate, func(rate float64) (sendRate, float64, error) {
+				return target.trial(ctx, s, b.livePackets, rate)
 			})
 			if err != nil {
-				return fmt.Errorf("%s: %w", l.name, err)
+				return fmt.Errorf("%s: %w", target.name, err)
 			}
-			progress("live, round %d: %s: %.0f packets/s", round+1, l.name, best.packets)
-			l.rate, l.packets, l.mbits, l.limited = best.packets, append(l.packets, best.packets),
-				append(l.mbits, best.mbits), l.limited || limited
+			progress("live, round %d: %s: %.0f packets/s", round+1, target.name, best.packets)
+			target.rate, target.packets, target.mbits, target.limited = best.packets, append(target.packets, best.packets),
+				append(target.mbits, best.mbits), target.limited || limited
 		}
 	}
-	for _, l := range all {
-		if l.check != nil {
-			if err := l.check(); err != nil {
+	for _, target := range targets {
+		if target.check != nil {
+			if err := target.check(); err != nil {
 				return err
 			}
 		}
@@ -81,13 +81,13 @@ func (b *bench) live(ctx context.Context) error {
 	fmt.Printf("\nThe highest rate, in steps of %.0f %%, at which the first %d packets cross a veth pair without a lost packet, event or alert. "+
 		"The sender shares the cores. A ring of %d MiB and a node's journal absorb part of so short a burst, so a sustained rate is lower.\n\n"+
 		"| contestant | packets/s | Mbit/s |\n|---|---|---|\n", 100*(rateStep-1), b.livePackets, ringBytes>>20)
-	for _, l := range all {
+	for _, target := range targets {
 		note := ""
-		if l.limited {
+		if target.limited {
 			note = "; the sender was the limit"
 		}
-		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), formatSpread("%.0f", l.packets), note,
-			formatSpread("%.0f", l.mbits))
+		fmt.Printf("| %s | %s%s | %s |\n", b.label(target.name), formatSpread("%.0f", target.packets), note,
+			formatSpread("%.0f", target.mbits))
 	}
 	return nil
 }

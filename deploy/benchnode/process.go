@@ -102,29 +102,29 @@ func (p *process) waitUntil(ctx context.Context, what string, every time.Duratio
 
 // waitForLog waits until the process's log contains text. onPoll, if not nil, is called at each poll.
 func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) error {
-	var read int64
+	var lastSize int64
 	return p.waitUntil(ctx, fmt.Sprintf("it said %q", text), 10*time.Millisecond, func() bool {
 		if onPoll != nil {
 			onPoll()
 		}
 		info, err := os.Stat(p.log)
-		if err != nil || info.Size() == read {
+		if err != nil || info.Size() == lastSize {
 			return false
 		}
-		read = info.Size()
+		lastSize = info.Size()
 		return strings.Contains(p.readLog(), text)
 	})
 }
 
 // waitUntilIdle waits until the process and its children use almost no CPU.
 func (p *process) waitUntilIdle(ctx context.Context) error {
-	const every, idle = 300 * time.Millisecond, 0.035
+	const every, maxIdleCPUSeconds = 300 * time.Millisecond, 0.035
 	last := -1.0
 	return p.waitUntil(ctx, "it was idle", every, func() bool {
 		own, children := p.cpu()
 		used := own + children - last
 		last = own + children
-		return used < idle
+		return used < maxIdleCPUSeconds
 	})
 }
 

@@ -45,15 +45,15 @@ func (b *bench) replay(ctx context.Context) error {
 		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | alerts | events stored |\n|---|---|---|---|---|---|\n")
 	for _, c := range order {
 		var cpu, engines, ratio, alerts, events []float64
-		for round, one := range costs[c] {
-			cpu = append(cpu, one.cpu)
-			alerts = append(alerts, float64(one.alerts))
+		for round, roundCost := range costs[c] {
+			cpu = append(cpu, roundCost.cpu)
+			alerts = append(alerts, float64(roundCost.alerts))
 			if c == withNode || c == withBuiltin {
-				engines = append(engines, one.engines)
-				events = append(events, float64(one.events))
+				engines = append(engines, roundCost.engines)
+				events = append(events, float64(roundCost.events))
 			}
 			if b.has(withDetect) {
-				ratio = append(ratio, one.cpu/costs[withDetect][round].cpu)
+				ratio = append(ratio, roundCost.cpu/costs[withDetect][round].cpu)
 			}
 		}
 		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu),
@@ -62,8 +62,8 @@ func (b *bench) replay(ctx context.Context) error {
 	}
 	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
 		var floor []float64
-		for round, one := range costs[withNode] {
-			floor = append(floor, (costs[withSM3][round].cpu+one.engines)/costs[withDetect][round].cpu)
+		for round, roundCost := range costs[withNode] {
+			floor = append(floor, (costs[withSM3][round].cpu+roundCost.engines)/costs[withDetect][round].cpu)
 		}
 		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n",
 			formatSpread("%.2f", floor))
@@ -235,10 +235,10 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	if err == nil {
 		err = p.waitUntilIdle(ctx)
 	}
-	loading, _ := p.cpu()
+	loadingCPU, _ := p.cpu()
 	err = errors.Join(err, feed.Close())
-	all, waitErr := p.wait()
-	return cost{cpu: all - loading, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
+	totalCPU, waitErr := p.wait()
+	return cost{cpu: totalCPU - loadingCPU, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
 }
 
 func copyHeader(to io.Writer, pcap string) error {
@@ -263,12 +263,12 @@ func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	loading, _ := p.cpu()
-	all := loading
+	loadingCPU, _ := p.cpu()
+	totalCPU := loadingCPU
 	err = p.waitForLog(ctx, "pcap: read ", func() {
 		own, _ := p.cpu()
-		all = max(all, own) // own is 0 after the process exits
+		totalCPU = max(totalCPU, own) // own is 0 after the process exits
 	})
 	_, waitErr := p.wait()
-	return cost{cpu: all - loading, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)
+	return cost{cpu: totalCPU - loadingCPU, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)
 }

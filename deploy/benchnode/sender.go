@@ -105,18 +105,18 @@ func readdress(frame []byte, delta uint16) {
 	}
 	header := frame[at:]
 	var addresses [2][]byte
-	var sums [][]byte
+	var checksums [][]byte
 	var protocol byte
 	var transport []byte
-	switch kind := be.Uint16(frame[at-2:]); {
-	case kind == 0x0800 && len(header) >= 20:
+	switch etherType := be.Uint16(frame[at-2:]); {
+	case etherType == 0x0800 && len(header) >= 20:
 		addresses = [2][]byte{header[12:16], header[16:20]}
-		sums = append(make([][]byte, 0, 2), header[10:])
+		checksums = append(make([][]byte, 0, 2), header[10:])
 		protocol = header[9]
 		if be.Uint16(header[6:])&0x1fff == 0 { // later fragments have no transport header
 			transport = header[min(len(header), int(header[0]&15)*4):]
 		}
-	case kind == 0x86dd && len(header) >= 40:
+	case etherType == 0x86dd && len(header) >= 40:
 		addresses = [2][]byte{header[8:24], header[24:40]}
 		protocol = header[6]
 		transport = header[40:]
@@ -125,11 +125,11 @@ func readdress(frame []byte, delta uint16) {
 	}
 	switch {
 	case protocol == unix.IPPROTO_TCP && len(transport) >= 18:
-		sums = append(sums, transport[16:])
+		checksums = append(checksums, transport[16:])
 	case protocol == unix.IPPROTO_UDP && len(transport) >= 8 && be.Uint16(transport[6:]) != 0:
-		sums = append(sums, transport[6:])
+		checksums = append(checksums, transport[6:])
 	case protocol == unix.IPPROTO_ICMPV6 && len(transport) >= 4:
-		sums = append(sums, transport[2:])
+		checksums = append(checksums, transport[2:])
 	}
 	for _, address := range addresses {
 		if !net.IP(address).IsGlobalUnicast() {
@@ -138,10 +138,10 @@ func readdress(frame []byte, delta uint16) {
 		low := address[len(address)-2:]
 		old := be.Uint16(low)
 		be.PutUint16(low, old+delta)
-		for _, sum := range sums { // RFC 1624
-			n := uint32(^be.Uint16(sum)) + uint32(^old) + uint32(old+delta)
+		for _, checksum := range checksums { // RFC 1624
+			n := uint32(^be.Uint16(checksum)) + uint32(^old) + uint32(old+delta)
 			n = n&0xffff + n>>16
-			be.PutUint16(sum, ^uint16(n+n>>16))
+			be.PutUint16(checksum, ^uint16(n+n>>16))
 		}
 	}
 }

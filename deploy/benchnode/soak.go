@@ -95,9 +95,9 @@ func (b *bench) runSoak(ctx context.Context) error {
 	}
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
 		rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
-	table, growing := evaluateGrowth(samples, soakBounds, b.soak.slack)
+	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.slack)
 	fmt.Println(table)
-	return errors.Join(growing, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
+	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
 		n.checkCable(ctx))
 }
 
@@ -126,7 +126,7 @@ func soakSender(path string) (*sender, error) {
 
 // feed sends packets and logs. Meanwhile it takes samples, and calls sampled after each.
 func (b *bench) feed(
-	ctx context.Context, n *node, s *sender, packets int, sampled func(),
+	ctx context.Context, n *node, s *sender, packets int, afterSample func(),
 ) (rate sendRate, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	sending, done := context.WithCancel(ctx)
@@ -147,7 +147,7 @@ func (b *bench) feed(
 			default:
 			}
 			now := n.sample()
-			sampled()
+			afterSample()
 			samples = append(samples, now)
 			if len(samples)%(soakSamples/12) == 0 {
 				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second),
