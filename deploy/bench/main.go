@@ -39,6 +39,7 @@ type event struct {
 	rows   []row
 }
 
+// events returns all benchmarks. part is the duration of each measurement, and cut that of the link outage.
 func events(part, cut time.Duration) []event {
 	hops := []row{
 		{"records a second", "rate", jetStream},
@@ -106,6 +107,7 @@ func main() {
 func compare(nodes string, rounds int, events []event) error {
 	fmt.Println("| | | Fengsui | peer | | Fengsui ÷ peer |\n|---|---|--:|--:|---|--:|")
 	for _, e := range events {
+		// field lists the systems that take part in this benchmark.
 		field := []string{ours}
 		for _, r := range e.rows {
 			if !slices.Contains(field, r.peer) {

@@ -103,6 +103,7 @@ func highestRate(
 		switch {
 		case err != nil:
 			return sendRate{}, false, err
+		// The first loss while raising the rate ends the search.
 		case captured < 1 && best.packets > 0:
 			return best, false, nil
 		case captured < 1 && rate == 0:
@@ -112,8 +113,10 @@ func highestRate(
 			if rate < rateMin {
 				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
 			}
+		// The first trial without loss while lowering the rate ends the search.
 		case lost:
 			return got, false, nil
+		// Nothing was lost, but the sender ran at full speed or missed the requested rate.
 		case rate == 0 || got.packets < 0.95*rate:
 			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int {
 				return int(a.packets - b.packets)

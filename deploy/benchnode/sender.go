@@ -33,12 +33,14 @@ func newSender(path string, maxFrames int) (*sender, error) {
 		return nil, err
 	}
 	le := binary.LittleEndian
+	// The magic numbers are those of pcap with microseconds and with nanoseconds. Link type 1 is Ethernet.
 	if len(data) < pcapHeaderBytes || le.Uint32(data) != 0xa1b2c3d4 && le.Uint32(data) != 0xa1b23c4d ||
 		le.Uint32(data[20:]) != 1 {
 		return nil, fmt.Errorf("%s is no little-endian pcap of Ethernet: convert it with editcap -F pcap", path)
 	}
 	s := &sender{mtu: 1500}
 	for at := pcapHeaderBytes; at < len(data) && len(s.frames) < maxFrames; {
+		// Each packet has a 16-byte header, with the captured length at offset 8.
 		if len(data)-at < 16 || int64(le.Uint32(data[at+8:])) > int64(len(data)-at-16) {
 			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
 		}
@@ -100,6 +102,7 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 func readdress(frame []byte, delta uint16) {
 	be := binary.BigEndian
 	at := ethernetBytes
+	// Skip VLAN tags.
 	for len(frame) >= at+4 && (be.Uint16(frame[at-2:]) == 0x8100 || be.Uint16(frame[at-2:]) == 0x88a8) {
 		at += 4
 	}
@@ -138,7 +141,7 @@ func readdress(frame []byte, delta uint16) {
 		low := address[len(address)-2:]
 		old := be.Uint16(low)
 		be.PutUint16(low, old+delta)
-		for _, checksum := range checksums { // RFC 1624
+		for _, checksum := range checksums { // incremental checksum update, as in RFC 1624
 			n := uint32(^be.Uint16(checksum)) + uint32(^old) + uint32(old+delta)
 			n = n&0xffff + n>>16
 			be.PutUint16(checksum, ^uint16(n+n>>16))

@@ -124,7 +124,7 @@ func soakSender(path string) (*sender, error) {
 	return all, nil
 }
 
-// feed sends packets and logs. Meanwhile it takes samples, and calls sampled after each.
+// feed sends packets and logs. Meanwhile it takes samples, and calls afterSample after each.
 func (b *bench) feed(
 	ctx context.Context, n *node, s *sender, packets int, afterSample func(),
 ) (rate sendRate, samples []sample, err error) {
@@ -169,6 +169,7 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	defer conn.Close()
 	for i := 0; task.Sleep(ctx, every); i++ {
 		now := time.Now()
+		// Alternate between private (10.x) and public (36.x) clients after each set of three lines.
 		from := netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
 		line := [...]string{
 			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),

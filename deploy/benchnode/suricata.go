@@ -92,7 +92,7 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 		"stream.async-oneside=true",
 		"stats.interval=1",
 		"unix-command.enabled=no",
-		// compiling for Hyperscan takes ten times as long as the packets
+		// Cache the compiled Hyperscan databases, because compiling takes ten times as long as processing the packets.
 		"detect.sgh-mpm-caching-path=" + filepath.Join(filepath.Dir(b.pcap), "suricata-cache"),
 	} {
 		s.args = append(s.args, "--set", setting)
