@@ -91,8 +91,8 @@ func readHead(r io.Reader) (*Bundle, int64, error) {
 	return b, size, err
 }
 
-// readFrame reads the manifest at the start of a file, and verifies its signature with the key that the manifest
-// contains.
+// readFrame decodes the manifest at the start of a file into the value into, and verifies its signature with the key
+// that the manifest contains. keyField must point to that key's field within into. size is the length of the frame.
 func readFrame(
 	r io.Reader, label gmcrypto.Label, into any, keyField *[]byte,
 ) (signer gmcrypto.Fingerprint, size int64, err error) {
