@@ -218,6 +218,7 @@ func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, erro
 		return nil, fmt.Errorf("relay towards %s: %w", f.target, err)
 	}
 	enlargeBuffers(upstream)
+	// Give each direction of each conversation its own random stream.
 	stream := (f.number*conversationsMax + uint64(len(f.conversations))) * 2
 	c := &conversation{from, upstream, newShaper(r.seed, stream), newShaper(r.seed, stream+1)}
 	f.conversations[from] = c
@@ -271,6 +272,7 @@ func (r *Relay) send(b []byte, send func([]byte) error) {
 	}
 	r.passed.Add(1) // count before sending, so that the receiver always sees the packet in Stats
 	if err := send(b); err != nil {
+		// Undo the increment.
 		r.passed.Add(^uint64(0))
 		r.sendErrors.Add(1)
 	}

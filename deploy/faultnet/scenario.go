@@ -56,6 +56,8 @@ func (s *Scenario) Play(rounds int) {
 
 func milliseconds(n int) time.Duration { return time.Duration(n) * time.Millisecond }
 
+// injectFault takes one of seven equally likely steps: two cut a link, one restores all links, one impairs them, two
+// stop or start a machine, and one does nothing.
 func (s *Scenario) injectFault() {
 	a := s.Rand.IntN(s.Env.Machines())
 	b := s.Rand.IntN(s.Env.Machines())

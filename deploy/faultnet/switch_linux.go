@@ -87,6 +87,7 @@ func (s *Switch) serve(from int) {
 		if err != nil {
 			return
 		}
+		// Machine n has the address 192.0.2.(n+1). Only IPv4 packets are forwarded.
 		to := int(buf[headerBytes-1]) - 1
 		if line := s.Line(from, to); line != nil && n >= headerBytes && buf[0]>>4 == 4 {
 			line.forward(buf[:n], shaper, func(b []byte) error { _, err := s.ports[to].Load().Write(b); return err })
