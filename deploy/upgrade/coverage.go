@@ -83,10 +83,10 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			return nil
 		case <-ticker.C:
 		}
-		ended := !d.isOnTrial(started)
+		trialEnded := !d.isOnTrial(started)
 		now, err := readCoverageWithin(ctx, inspector, trial.Within)
 		if err != nil {
-			if !ended {
+			if !trialEnded {
 				continue // it is still starting
 			}
 			if silentSince.IsZero() {
@@ -104,7 +104,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			lost = append(lost, lostRules...)
 		}
 		switch {
-		case len(lost) == 0 && ended:
+		case len(lost) == 0 && trialEnded:
 			return nil
 		case len(lost) == 0:
 			lostSince = time.Time{}
