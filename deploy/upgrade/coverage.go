@@ -19,9 +19,10 @@ const (
 
 // Coverage lists the sources that a running node monitors, and the rules that it applies.
 type Coverage struct {
-	Sources  []string          `json:"sources,omitempty"`  // capture interfaces and log inputs that have not failed
-	Rules    map[string]int    `json:"rules,omitempty"`    // number of rules in force, by kind
-	Applied  []string          `json:"applied,omitempty"`  // policies whose rules are in force
+	Sources []string       `json:"sources,omitempty"` // capture interfaces and log inputs that have not failed
+	Rules   map[string]int `json:"rules,omitempty"`   // number of rules in force, by kind
+	Applied []string       `json:"applied,omitempty"` // policies whose rules are in force
+	// Versions is compared before and after, to recognize rules that the operator has changed meanwhile.
 	Versions map[string]uint64 `json:"versions,omitempty"` // newest issued version of each policy that affects rules
 }
 

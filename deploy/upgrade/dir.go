@@ -36,6 +36,7 @@ type Release struct {
 // Trial is a release that is being tested before it becomes current.
 type Trial struct {
 	Release
+	// Order identifies the upgrade order, the request to upgrade, that began this trial.
 	Order  int64          `json:"order"`
 	Settle time.Duration  `json:"settle"` // it must be continuously healthy for this long
 	Within time.Duration  `json:"within"` // deadline, counted from its start

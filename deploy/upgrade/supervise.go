@@ -153,7 +153,7 @@ func (d Dir) selectRelease(installed string) (State, error) {
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
 			next.Current = nil // the installed package has caught up with the bundle
 		}
-		// a package installation supersedes the upgrade order
+		// Installing a package supersedes a trial that has already started.
 		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
 			next.Order = next.Trial.Order
 			next.Trial = nil
