@@ -104,10 +104,10 @@ func (s *Stopwatch) Arrive(record []byte) {
 }
 
 // Run runs the workload on a chain. A duplicate record is an error. If a record is lost, Run waits until ctx ends.
-func (s *Stopwatch) Run(ctx context.Context, h RunConfig, c Chain) (Results, error) {
-	r := &run{Stopwatch: s, RunConfig: h, chain: c, results: Results{}}
+func (s *Stopwatch) Run(ctx context.Context, cfg RunConfig, c Chain) (Results, error) {
+	r := &run{Stopwatch: s, RunConfig: cfg, chain: c, results: Results{}}
 	phases := []func(context.Context) error{r.connect, r.steady, r.flood}
-	if h.Cut {
+	if cfg.Cut {
 		phases = []func(context.Context) error{r.connect, r.outage}
 	}
 	for _, phase := range phases {
@@ -207,8 +207,8 @@ func (r *run) outage(ctx context.Context) error {
 		return err
 	}
 	all := r.sent.Load()
-	if through := r.arrived.Load() - 1; through > 0 {
-		return fmt.Errorf("%d records arrived while the link was cut", through)
+	if arrivedDuringCut := r.arrived.Load() - 1; arrivedDuringCut > 0 {
+		return fmt.Errorf("%d records arrived while the link was cut", arrivedDuringCut)
 	}
 	r.chain.Restore()
 	restored, backlog := time.Now(), all-1
@@ -231,12 +231,12 @@ func (r *run) outage(ctx context.Context) error {
 
 // Commit measures the write rate of a cluster, with each client writing one record at a time. write must return once a
 // majority has the record on disk.
-func (s *Stopwatch) Commit(h RunConfig, write func(client int, record []byte) error) (Results, error) {
+func (s *Stopwatch) Commit(cfg RunConfig, write func(client int, record []byte) error) (Results, error) {
 	var clients errgroup.Group
 	began := time.Now()
 	for i := range Clients {
 		clients.Go(func() (err error) {
-			for err == nil && time.Since(began) < h.Time {
+			for err == nil && time.Since(began) < cfg.Time {
 				err = write(i, s.newRecord(time.Time{}))
 			}
 			return err
