@@ -50,6 +50,7 @@ func (s ruleSet) evaluate(request string) (rules []int, err error) {
 	}
 	rules = []int{tx.Interruption().RuleID}
 	for _, m := range tx.MatchedRules() {
+		// Keep the detection rules. Lower IDs are setup, and higher ones evaluate the anomaly score.
 		if id := m.Rule().ID(); m.Message() != "" && id > 910000 && id < 949000 {
 			rules = append(rules, id)
 		}

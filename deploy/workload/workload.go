@@ -1,9 +1,9 @@
-// Package workload is the course that Fengsui and its peers run for `make bench-peers`: the same records, pace and
-// stopwatch for each.
+// Package workload is the benchmark that Fengsui and comparable systems run for `make bench-peers`. Each gets the same
+// records, rates and measurements.
 //
-// A contestant runs one [RunConfig] in a process of its own, with all its servers, its sender and its receiver, so that
-// processor time and memory are its alone. The peers stand in deploy/bench, a module of its own; Fengsui stands in
-// node/internal/integration/peers_test.go.
+// Each system under test runs one [RunConfig] in its own process, with all its servers, its sender and its receiver, so
+// that its CPU time and memory can be measured alone. The drivers for the other systems are in deploy/bench, a separate
+// module. Fengsui's is in node/internal/integration/peers_test.go.
 package workload
 
 import (
@@ -50,7 +50,7 @@ type Results map[string]float64
 
 // Chain controls a chain of servers, each of which stores the records that it forwards.
 type Chain struct {
-	// blocks only while the window is full; takes ownership of record
+	// Send sends one record, and takes ownership of it. It blocks only while the window is full.
 	Send         func(record []byte, urgent bool) error
 	Cut, Restore func() // take the first link down and bring it back
 }
@@ -207,6 +207,7 @@ func (r *run) outage(ctx context.Context) error {
 		return err
 	}
 	all := r.sent.Load()
+	// One record arrived before the cut, in connect.
 	if arrivedDuringCut := r.arrived.Load() - 1; arrivedDuringCut > 0 {
 		return fmt.Errorf("%d records arrived while the link was cut", arrivedDuringCut)
 	}
