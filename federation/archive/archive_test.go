@@ -189,7 +189,7 @@ func TestABlockThatSwellsIsRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		clear := enc.EncodeAll(make([]byte, 64<<20), []byte{formZstd})
+		clear := enc.EncodeAll(make([]byte, 64<<20), []byte{encodingZstd})
 		f := &Footer{Run: Run{Class: 1, Number: 1, First: 1}}
 		if _, err := a.packer.open(f, 0,
 			a.packer.sealer.Seal(nil, clear, f.Run.blockAAD(0))); !errors.Is(err, zstd.ErrDecoderSizeExceeded) &&

@@ -24,8 +24,8 @@ const (
 
 // The first byte of a decrypted block gives its encoding.
 const (
-	formPlain = 0
-	formZstd  = 1
+	encodingPlain = 0
+	encodingZstd  = 1
 )
 
 // Batch is one batch of journal records. The archive stores and returns it unchanged.
@@ -88,7 +88,7 @@ func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
 	if run.Plain {
 		plaintext = append(plaintext, batches...)
 	} else {
-		plaintext[0] = formZstd
+		plaintext[0] = encodingZstd
 		if len(batches) > 0 {
 			plaintext = p.enc.EncodeAll(batches, plaintext)
 		}
@@ -109,18 +109,18 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 	if len(plaintext) == 0 {
 		return nil, fmt.Errorf("%w: block %d is empty", ErrDamaged, i)
 	}
-	plain := plaintext[1:]
+	encoded := plaintext[1:]
 	switch plaintext[0] {
-	case formPlain:
-	case formZstd:
-		plain, err = p.dec.DecodeAll(plain, nil)
+	case encodingPlain:
+	case encodingZstd:
+		encoded, err = p.dec.DecodeAll(encoded, nil)
 		if err != nil { // limited to plainBytesMax, whatever size the block declares
 			return nil, fmt.Errorf("%w: block %d does not decompress: %w", ErrDamaged, i, err)
 		}
 	default:
 		return nil, fmt.Errorf("block %d has form %d, unknown here: upgrade this node", i, plaintext[0])
 	}
-	return decodeBatches(f, i, plain)
+	return decodeBatches(f, i, encoded)
 }
 
 // appendBatch encodes one batch: the stretch index and the record count (uvarints), the ingest time relative to the
@@ -138,7 +138,7 @@ func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, length int
 func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	block := &f.Blocks[i]
 	next := make(map[uint64]uint64) // next sequence number, by stretch index
-	var all []Batch
+	var batches []Batch
 	c := cursor{b: plain}
 	position, ingest := block.First, int64(0)
 	for len(c.b) > 0 {
@@ -148,7 +148,7 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		size := c.uvarint()
 		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) ||
 			size > BodyBytesMax {
-			return nil, fmt.Errorf("%w: block %d: batch %d is invalid", ErrDamaged, i, len(all))
+			return nil, fmt.Errorf("%w: block %d: batch %d is invalid", ErrDamaged, i, len(batches))
 		}
 		s := &f.Stretches[stretch]
 		sequence, seen := next[stretch]
@@ -157,7 +157,7 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		}
 		next[stretch] = sequence + records
 		body := c.take(int(size))
-		all = append(all, Batch{
+		batches = append(batches, Batch{
 			Lane:     s.Lane,
 			Position: position,
 			Sequence: sequence,
@@ -171,17 +171,17 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	if c.failed || position != block.First+uint64(block.Records) {
 		return nil, fmt.Errorf("%w: block %d does not hold what its footer says", ErrDamaged, i)
 	}
-	return all, nil
+	return batches, nil
 }
 
 // firstSequenceIn returns the stretch's first sequence number in block i.
 func (s *Stretch) firstSequenceIn(i int) uint64 {
-	at := s.First
+	sequence := s.First
 	for _, m := range s.marks {
 		if int(m.block) >= i {
 			break
 		}
-		at += uint64(m.records)
+		sequence += uint64(m.records)
 	}
-	return at
+	return sequence
 }

@@ -39,11 +39,11 @@ type Build struct {
 	written       int64
 
 	// The current block consists of frames followed by pending.
-	frames     []byte // already compressed
-	pending    []byte
-	size       int // uncompressed size of frames and pending
-	block      Block
-	prevIngest int64 // ingest time of the previous batch in this block
+	frames            []byte // already compressed
+	pending           []byte
+	uncompressedBytes int // uncompressed size of frames and pending
+	block             Block
+	prevIngest        int64 // ingest time of the previous batch in this block
 }
 
 // stretchEnd is the point at which a stretch can be extended: its stream, next sequence number and chain head.
@@ -67,7 +67,7 @@ func (a *Archive) Create(run Run) (*Build, error) {
 func (b *Build) startBlock(position uint64) {
 	b.frames = b.frames[:0]
 	b.pending = b.pending[:0]
-	b.size = 0
+	b.uncompressedBytes = 0
 	b.prevIngest = 0
 	b.block = Block{First: position, Ingest: emptySpan(), Event: emptySpan(), ids: []IDs{}}
 }
@@ -104,7 +104,7 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 		return fmt.Errorf("adding to the segment of class %d, run %d: batch at position %d, expected %d", b.run.Class,
 			b.run.Number, batch.Position, next)
 	}
-	if b.size > 0 && b.size+length+batchHeaderMax > blockBytes {
+	if b.uncompressedBytes > 0 && b.uncompressedBytes+length+batchHeaderMax > blockBytes {
 		if err := b.flushBlock(); err != nil {
 			return err
 		}
@@ -114,7 +114,7 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 	}
 	before := len(b.pending)
 	b.pending = appendBatch(b.pending, b.extendStretch(batch, o, length), batch, b.prevIngest, length)
-	b.size += len(b.pending) - before - len(batch.Body) + length
+	b.uncompressedBytes += len(b.pending) - before - len(batch.Body) + length
 	b.prevIngest = batch.Ingest
 	b.block.add(batch, o)
 	return nil

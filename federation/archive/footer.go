@@ -195,20 +195,20 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 	b = be.AppendUint64(b, f.Run.First)
 	b = be.AppendUint32(b, uint32(len(f.Blocks)))
 	for i := range f.Blocks {
-		k := &f.Blocks[i]
-		b = be.AppendUint32(b, k.length)
-		b = append(b, k.Digest[:]...)
-		b = be.AppendUint32(b, k.Records)
-		for _, t := range [...]int64{k.Ingest.First, k.Ingest.Last, k.Event.First, k.Event.Last} {
+		block := &f.Blocks[i]
+		b = be.AppendUint32(b, block.length)
+		b = append(b, block.Digest[:]...)
+		b = be.AppendUint32(b, block.Records)
+		for _, t := range [...]int64{block.Ingest.First, block.Ingest.Last, block.Event.First, block.Event.Last} {
 			b = be.AppendUint64(b, uint64(t))
 		}
-		b = append(b, k.Level)
-		if k.ids == nil {
+		b = append(b, block.Level)
+		if block.ids == nil {
 			b = append(b, tooManyIDRanges)
 			continue
 		}
-		b = append(b, byte(len(k.ids)))
-		for _, r := range k.ids {
+		b = append(b, byte(len(block.ids)))
+		for _, r := range block.ids {
 			b = append(append(b, r.First[:]...), r.Last[10:]...)
 		}
 	}
@@ -244,16 +244,16 @@ func decodeFooter(b []byte) (*Footer, error) {
 	f.Blocks = make([]Block, blocks)
 	next, offset := f.Run.First, int64(0)
 	for i := range f.Blocks {
-		k := &f.Blocks[i]
-		k.offset, k.First = offset, next
-		k.length, k.Digest, k.Records = c.u32(), Digest(c.hash()), c.u32()
-		k.Ingest, k.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
-		k.Level, k.ids = c.u8(), c.idRanges()
-		if k.Records == 0 || k.length > sealedBytesMax || next+uint64(k.Records) < next {
+		block := &f.Blocks[i]
+		block.offset, block.First = offset, next
+		block.length, block.Digest, block.Records = c.u32(), Digest(c.hash()), c.u32()
+		block.Ingest, block.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
+		block.Level, block.ids = c.u8(), c.idRanges()
+		if block.Records == 0 || block.length > sealedBytesMax || next+uint64(block.Records) < next {
 			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}
-		next += uint64(k.Records)
-		offset += int64(k.length)
+		next += uint64(block.Records)
+		offset += int64(block.length)
 	}
 	f.Stretches = make([]Stretch, c.count(stretchBytes, footerBytesMax/stretchBytes))
 	blockRecords := make([]uint64, blocks) // records per block, summed over the stretches
