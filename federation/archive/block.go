@@ -36,7 +36,7 @@ type Batch struct {
 	Records  uint32
 	Ingest   int64
 	Body     []byte
-	Stretch  int // index into Footer.Stretches; set only when reading
+	Stretch  int // index into Footer.Stretches, the contiguous parts of streams; set only when reading
 }
 
 // Outline is the metadata by which a batch is indexed. It is stored in the footer.
@@ -45,7 +45,7 @@ type Outline struct {
 	Event         Span
 	Level         uint8
 	IDs           IDs  // zero if the ids come from several processes
-	Gap           bool // placeholder for shed records: has no ids, and is not counted by Footer.Shares
+	Gap           bool // placeholder for records dropped under load: has no ids, and is not counted by Footer.Shares
 }
 
 // packer compresses and encrypts batches into blocks, and decodes them again. It is safe for concurrent use.

@@ -46,7 +46,8 @@ type Build struct {
 	prevIngest        int64 // ingest time of the previous batch in this block
 }
 
-// stretchEnd is the point at which a stretch can be extended: its stream, next sequence number and chain head.
+// stretchEnd is the point at which a stretch (a contiguous part of one stream) can be extended: its stream, next
+// sequence number and hash chain head.
 type stretchEnd struct {
 	Lane
 	sequence uint64
@@ -114,6 +115,7 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 	}
 	before := len(b.pending)
 	b.pending = appendBatch(b.pending, b.extendStretch(batch, o, length), batch, b.prevIngest, length)
+	// The size grows by the batch's header and its complete body, which for AddFrame is longer than batch.Body.
 	b.uncompressedBytes += len(b.pending) - before - len(batch.Body) + length
 	b.prevIngest = batch.Ingest
 	b.block.add(batch, o)
@@ -129,12 +131,14 @@ func (b *Block) add(batch *Batch, o *Outline) {
 	if o.Gap {
 		return
 	}
+	// The block keeps one id range per process. A nil list means that the block may hold any id, and stays nil.
 	if b.ids == nil || o.IDs == (IDs{}) {
 		b.ids = nil
 		return
 	}
 	for i := range b.ids {
 		if r := &b.ids[i]; r.process() == o.IDs.process() {
+			// The last 6 bytes of an id are its counter, which is compared as a big-endian number.
 			if string(o.IDs.First[10:]) < string(r.First[10:]) {
 				r.First = o.IDs.First
 			}

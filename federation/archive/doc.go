@@ -1,5 +1,6 @@
 // Package archive stores the closed runs of a site's journals as segments: immutable files that are named by digest and
-// are identical on every node.
+// are identical on every node. A journal is the replicated log of one class of records, and a run is a range of
+// consecutive positions in it.
 //
 // The package owns the archive/ directory and the segment format (see DESIGN.md). It builds segments, reads them by
 // position, time, stream and id, detects damage, and repairs a segment with pieces from other copies. A piece is an

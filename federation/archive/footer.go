@@ -12,6 +12,8 @@ const (
 	blocksMax       = 1 << 16
 	maxIDRanges     = 64  // per block; a block with more is read for every id lookup
 	tooManyIDRanges = 255 // stored instead of the count when it exceeds maxIDRanges
+	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). For a block and a
+	// stretch they are minimums.
 	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
 	idRangeBytes    = 10 + 6 + 6
 	markBytes       = 4 + 4 + 4 + 32

@@ -22,6 +22,8 @@ func isOneFrame(frame []byte, size int) bool {
 	}
 	const rleBlock = 1 // zstd block type: one repeated byte
 	for at := h.HeaderSize; at+3 <= len(frame); {
+		// A zstd block has a 3-byte little-endian header. Bit 0 marks the last block, bits 1 and 2 are the type, and
+		// the rest is the size.
 		header := int(frame[at]) | int(frame[at+1])<<8 | int(frame[at+2])<<16
 		length := header >> 3
 		if header>>1&3 == rleBlock {

@@ -60,6 +60,7 @@ func (a *Archive) loadSealedFooter(ctx context.Context, d Digest) ([]byte, error
 	if errors.Is(err, errLocalDamage) {
 		a.markDamaged(d)
 	}
+	// The footer is piece 0, and its digest is the segment's digest.
 	return a.fetchPiece(ctx, d, 0, d, err)
 }
 
