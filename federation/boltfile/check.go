@@ -53,7 +53,7 @@ type Summary struct {
 	pageBytes int64
 }
 
-type meta struct{ pageBytes, root, freelist, end, tx uint64 }
+type meta struct{ pageBytes, root, freelist, pageCount, tx uint64 }
 
 func damagedErrorf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...))
@@ -81,10 +81,10 @@ func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
 		return Summary{}, err
 	case count == 0:
 		return Summary{}, damagedErrorf("it has no meta page")
-	case m.end > uint64(size)/m.pageBytes:
-		return Summary{}, damagedErrorf("it has %d of its %d pages", uint64(size)/m.pageBytes, m.end)
+	case m.pageCount > uint64(size)/m.pageBytes:
+		return Summary{}, damagedErrorf("it has %d of its %d pages", uint64(size)/m.pageBytes, m.pageCount)
 	}
-	w := &walker{file: f, meta: m, opt: opt, seen: make([]bool, m.end)}
+	w := &walker{file: f, meta: m, opt: opt, seen: make([]bool, m.pageCount)}
 	if err = w.checkFreelist(); err == nil {
 		err = w.checkTree(m.root, 0)
 	}
@@ -127,7 +127,7 @@ func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 	}
 	h := fnv.New64a()
 	_, _ = h.Write(b[:56]) // never fails
-	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), end: u64(b[40:]), tx: u64(b[48:])}
+	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), pageCount: u64(b[40:]), tx: u64(b[48:])}
 	return m, u32(b) == magic && u32(b[4:]) == 2 && u64(b[56:]) == h.Sum64() && m.pageBytes >= 1<<10, nil
 }
 
@@ -160,7 +160,7 @@ type walker struct {
 }
 
 func (w *walker) markSeen(id uint64) error {
-	if id < 2 || id >= w.meta.end || w.seen[id] {
+	if id < 2 || id >= w.meta.pageCount || w.seen[id] {
 		return damagedErrorf("page %d does not exist or is used twice", id)
 	}
 	w.seen[id] = true
@@ -240,26 +240,26 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 	if kind != leafPage && (kind != branchPage || count == 0) || headerBytes*(count+1) > uint64(len(b)) {
 		return damagedErrorf("page %d is neither branch nor leaf", id)
 	}
-	var last []byte
+	var prevKey []byte
 	for i := range count {
-		e := b[headerBytes*(i+1):]
-		at := u32(e)
-		keyBytes := u32(e[4:])
+		element := b[headerBytes*(i+1):]
+		keyOffset := u32(element)
+		keyBytes := u32(element[4:])
 		valueBytes := uint64(0)
 		if kind == leafPage {
-			at = u32(e[4:])
-			keyBytes = u32(e[8:])
-			valueBytes = u32(e[12:])
+			keyOffset = u32(element[4:])
+			keyBytes = u32(element[8:])
+			valueBytes = u32(element[12:])
 		}
-		if at+keyBytes+valueBytes > uint64(len(e)) || bytes.Compare(last, e[at:at+keyBytes]) >= 0 {
+		if keyOffset+keyBytes+valueBytes > uint64(len(element)) || bytes.Compare(prevKey, element[keyOffset:keyOffset+keyBytes]) >= 0 {
 			return damagedErrorf("key %d of page %d is out of place", i, id)
 		}
-		last = e[at : at+keyBytes]
+		prevKey = element[keyOffset : keyOffset+keyBytes]
 		var err error
-		switch value := e[at+keyBytes:][:valueBytes]; {
+		switch value := element[keyOffset+keyBytes:][:valueBytes]; {
 		case kind == branchPage:
-			err = w.checkTree(u64(e[8:]), depth+1)
-		case u32(e)&bucketLeaf == 0:
+			err = w.checkTree(u64(element[8:]), depth+1)
+		case u32(element)&bucketLeaf == 0:
 			var zeros [minZeroRunBytes]byte
 			if w.opt.Sealed && bytes.Contains(value, zeros[:]) {
 				err = damagedErrorf("value %d of page %d is zeroed", i, id)
