@@ -53,6 +53,8 @@ type Summary struct {
 	pageBytes int64
 }
 
+// meta holds the fields of a meta page: the page size, the page ids of the root bucket and the freelist, the number of
+// pages in use, and the transaction number.
 type meta struct{ pageBytes, root, freelist, pageCount, tx uint64 }
 
 func damagedErrorf(format string, args ...any) error {
@@ -118,6 +120,8 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 	return m, count, nil
 }
 
+// readMeta reads the meta page at a file offset. ok is false unless its magic number, version, checksum and page size
+// are valid.
 func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 	b := make([]byte, metaBytes)
 	if _, err := f.ReadAt(b, at+headerBytes); errors.Is(err, io.EOF) {
@@ -150,6 +154,8 @@ func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
 
+// walker checks the pages that are reachable from a meta page. A page header holds the page id at offset 0, the kind at
+// 8, the element count at 10 and the number of overflow pages at 12.
 type walker struct {
 	file      io.ReaderAt
 	meta      meta
@@ -160,6 +166,7 @@ type walker struct {
 }
 
 func (w *walker) markSeen(id uint64) error {
+	// Pages 0 and 1 are the meta pages.
 	if id < 2 || id >= w.meta.pageCount || w.seen[id] {
 		return damagedErrorf("page %d does not exist or is used twice", id)
 	}
@@ -205,6 +212,7 @@ func (w *walker) checkFreelist() error {
 		return err
 	}
 	count, ids := u16(b[10:]), b[headerBytes:]
+	// A count that does not fit in the header is stored before the first id.
 	if count == 0xFFFF {
 		count = u64(ids)
 		ids = ids[8:]
@@ -242,6 +250,8 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 	}
 	var prevKey []byte
 	for i := range count {
+		// A branch element holds the key's offset, the key's length and the child's page id. A leaf element holds
+		// flags, the key's offset, the key's length and the value's length. The offset is relative to the element.
 		element := b[headerBytes*(i+1):]
 		keyOffset := u32(element)
 		keyBytes := u32(element[4:])
@@ -260,6 +270,8 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		case kind == branchPage:
 			err = w.checkTree(u64(element[8:]), depth+1)
 		case u32(element)&bucketLeaf == 0:
+			// This is an ordinary value. In the remaining cases the value is a nested bucket, which begins with the id
+			// of its root page.
 			var zeros [minZeroRunBytes]byte
 			if w.opt.Sealed && bytes.Contains(value, zeros[:]) {
 				err = damagedErrorf("value %d of page %d is zeroed", i, id)
