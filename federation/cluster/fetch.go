@@ -120,9 +120,9 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 }
 
 // copyInChunks copies n bytes, and sets a new deadline on timed for each chunk.
-func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, timed net.Conn, n int64) error {
+func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Conn, n int64) error {
 	for n > 0 {
-		if err := timed.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
+		if err := conn.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
 			return err
 		}
 		if ctx.Err() != nil { // the new deadline may have overwritten the one set on cancellation

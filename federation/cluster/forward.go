@@ -13,23 +13,23 @@ import (
 
 // forwardBatch sends a batch of calls to the leader in one request. Calls that came from another node fail with
 // ErrNoLeader, so that two nodes that each consider the other the leader do not forward them in a loop.
-func (c *Cluster) forwardBatch(group []*proposal) {
+func (c *Cluster) forwardBatch(batch []*proposal) {
 	leader, ok := c.Leader()
-	var own []*proposal
+	var local []*proposal
 	var cmds []ledger.Command
-	for _, p := range group {
+	for _, p := range batch {
 		if p.forwarded || !ok || leader == c.cfg.Node {
 			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not the leader", ErrNoLeader)}
 			continue
 		}
-		own = append(own, p)
+		local = append(local, p)
 		cmds = append(cmds, p.cmds...)
 	}
-	if len(own) == 0 {
+	if len(local) == 0 {
 		return
 	}
 	results, err := c.forwardProposal(leader, cmds)
-	for _, p := range own {
+	for _, p := range local {
 		if err != nil {
 			p.done <- proposalResult{err: err}
 			continue
@@ -94,7 +94,7 @@ func (c *Cluster) roundTrip(
 
 // abortOnCancel aborts I/O on conn when ctx ends, raft stops, or stillWanted returns false. release ends the watch.
 func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted func() bool) (release func()) {
-	over := make(chan struct{})
+	released := make(chan struct{})
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -104,7 +104,7 @@ func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted 
 				break
 			}
 			select {
-			case <-over:
+			case <-released:
 				return
 			case <-changed:
 				continue
@@ -115,7 +115,7 @@ func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted 
 		}
 		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that conn is already closed
 	}()
-	return func() { close(over); <-done }
+	return func() { close(released); <-done }
 }
 
 // statusError turns an answer's status into an error.

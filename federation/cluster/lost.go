@@ -35,10 +35,10 @@ func LogLost(dir string) bool {
 
 // DropLog moves the log and the votes of a closed cluster to its quarantine directory, replacing any dropped before. It
 // returns their new path, or "" if there was no log.
-func DropLog(dir string) (aside string, err error) {
+func DropLog(dir string) (quarantinePath string, err error) {
 	from := filepath.Join(dir, "log")
-	aside = filepath.Join(dir, "quarantine", "log")
-	if err := durable.EnsureDir(filepath.Dir(aside), 0o700); err != nil {
+	quarantinePath = filepath.Join(dir, "quarantine", "log")
+	if err := durable.EnsureDir(filepath.Dir(quarantinePath), 0o700); err != nil {
 		return "", err
 	}
 	if err := durable.WriteFile(filepath.Join(dir, lostFile),
@@ -48,15 +48,15 @@ func DropLog(dir string) (aside string, err error) {
 	if _, err := os.Stat(from); errors.Is(err, os.ErrNotExist) {
 		return "", nil
 	}
-	if err := os.RemoveAll(aside); err != nil {
+	if err := os.RemoveAll(quarantinePath); err != nil {
 		return "", fmt.Errorf("setting the log aside: %w", err)
 	}
-	return aside, durable.Move(from, aside)
+	return quarantinePath, durable.Move(from, quarantinePath)
 }
 
 // DropSnapshot moves a snapshot of a closed cluster to its quarantine directory. It returns the new path, or "" if the
 // snapshot does not exist.
-func DropSnapshot(dir, id string) (aside string, err error) {
+func DropSnapshot(dir, id string) (quarantinePath string, err error) {
 	if _, err := os.Stat(filepath.Join(dir, "snapshots", id)); errors.Is(err, os.ErrNotExist) {
 		return "", nil
 	}

@@ -93,10 +93,10 @@ func (c *Cluster) Remove(ctx context.Context, node string) error {
 }
 
 // runOnLeader runs an operation on the leader: it calls here if this node is the leader, and otherwise forwards op.
-func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte, here func() error) error {
+func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte, runLocally func() error) error {
 	return c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {
-			return here()
+			return runLocally()
 		}
 		_, err := c.callLeader(ctx, leader, op, payload)
 		return err
@@ -158,7 +158,7 @@ func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.Ind
 // waitForCatchUp waits until node has reached the index that this node has applied at the time of the call.
 func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string) error {
 	target, _ := c.cfg.FSM.Applied()
-	last := errors.New("it has not answered")
+	lastErr := errors.New("it has not answered")
 	for {
 		index, err := c.fetchAppliedIndex(ctx, node)
 		if err == nil && index >= target {
@@ -168,7 +168,7 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 			err = fmt.Errorf("it has %d of %d entries", index, target)
 		}
 		if ctx.Err() == nil {
-			last = err // an attempt that ctx interrupted has a less useful error
+			lastErr = err // an attempt that ctx interrupted has a less useful error
 		}
 		if r.State() != raft.Leader {
 			return fmt.Errorf("%w: leadership was lost before the node had caught up", ErrNoLeader)
@@ -179,7 +179,7 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 			return ErrClosed
 		case <-ctx.Done():
 			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again",
-				ErrUnknownOutcome, withoutRetry(last))
+				ErrUnknownOutcome, withoutRetry(lastErr))
 		}
 	}
 }

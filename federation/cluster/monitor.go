@@ -22,17 +22,17 @@ const (
 func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
 	ticker := time.NewTicker(monitorInterval)
 	defer ticker.Stop()
-	k := monitor{c: c}
-	k.check()
+	m := monitor{c: c}
+	m.check()
 	c.notifyLeaderChange() // covers changes from before the observer was registered
 	for {
 		select {
 		case <-observed:
 			c.notifyLeaderChange()
 		case <-ticker.C:
-			k.check()
+			m.check()
 		case <-c.stopping:
-			k.waitForSnapshot()
+			m.waitForSnapshot()
 			return
 		}
 	}

@@ -61,11 +61,11 @@ func (p *pipeline) AppendEntries(
 }
 
 func (p *pipeline) relayResponses() {
-	for good := true; good; {
+	for succeeded := true; succeeded; {
 		select {
 		case answer := <-p.AppendPipeline.Consumer():
-			good = answer.Response().Success
-			if good && p.progress.recordAck(answer.Request()) {
+			succeeded = answer.Response().Success
+			if succeeded && p.progress.recordAck(answer.Request()) {
 				select {
 				case p.stored <- struct{}{}:
 				default:

@@ -173,7 +173,7 @@ func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, carry *propos
 
 // dispatch submits a batch to raft, or forwards it to the leader, without waiting for the result. Only this function,
 // in proposeLoop's goroutine, passes entries to raft, so the commands of one call stay in order.
-func (c *Cluster) dispatch(batch []*proposal, free func()) {
+func (c *Cluster) dispatch(batch []*proposal, releaseSlot func()) {
 	c.inFlight.Add(1)
 	r := c.raft.Load()
 	if r.State() == raft.Leader {
@@ -181,14 +181,14 @@ func (c *Cluster) dispatch(batch []*proposal, free func()) {
 		futures := c.submit(r, batch)
 		go func() {
 			defer c.inFlight.Done()
-			defer free()
+			defer releaseSlot()
 			c.deliverResults(batch, futures)
 		}()
 		return
 	}
 	go func() {
 		defer c.inFlight.Done()
-		defer free()
+		defer releaseSlot()
 		c.forwardBatch(batch)
 	}()
 }

@@ -60,8 +60,8 @@ type readResult struct {
 }
 
 // requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it.
-func (c *Cluster) requestReadIndex(ctx context.Context, local bool) (uint64, error) {
-	p := &readRequest{forwarded: local, done: make(chan readResult, 1)}
+func (c *Cluster) requestReadIndex(ctx context.Context, forwarded bool) (uint64, error) {
+	p := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
 	select {
 	case c.reads <- p:
 	case <-c.stopping:

@@ -47,10 +47,10 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err != nil {
 		return fmt.Errorf("reading the term: %w", err)
 	}
-	index, applied := cfg.FSM.Applied()
+	index, appliedTerm := cfg.FSM.Applied()
 	// any message from an old leader has a lower term
 	index = index + 1
-	term = max(term, applied) + 1
+	term = max(term, appliedTerm) + 1
 	data, err := fsm.EncodeEntry(commands)
 	if err != nil {
 		return err
