@@ -28,7 +28,7 @@ type Cluster struct {
 	failed   chan struct{}     // closed when storage has failed
 
 	raft         atomic.Pointer[raft.Raft]
-	lastDigest   atomic.Pointer[stateDigest] // state digest at the last mark; nil before the first
+	lastDigest   atomic.Pointer[stateDigest] // state digest at the last mark entry (see compare.go); nil before the first
 	spaceLevel   atomic.Int32                // spaceOK, spaceLow or spaceCritical
 	lowSince     atomic.Int64                // when spaceLevel last left spaceOK, in Unix nanoseconds
 	counters     counters
@@ -219,7 +219,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
-		err = errors.New("its goroutine was ended") // overwritten unless the goroutine is exited
+		err = errors.New("its goroutine was ended") // stays set only if guardedStore calls runtime.Goexit inside NewRaft
 		defer close(done)
 		defer func() {
 			if p := recover(); p != nil {

@@ -115,6 +115,7 @@ func Resume(cfg Config, h History) error {
 			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexMultiplier-1)
 		}
 		slices.Sort(names)
+		// The node's rank among the sorted names makes the index unique to this node.
 		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
 		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
 			return err

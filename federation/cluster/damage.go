@@ -54,12 +54,14 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 // start a new log and delete the segments.
 func checkMeta(dir string) error {
 	found, err := boltfile.Check(filepath.Join(dir, metadb.FileName), boltfile.Options{})
+	// OneMeta means that only one of bbolt's two meta pages is valid.
 	if err == nil && found.OneMeta {
 		return fmt.Errorf("%w: %s may have lost its last write", boltfile.ErrDamaged, metadb.FileName)
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	// A missing file is normal for a new log. It is an error only if segments exist.
 	entries, dirErr := os.ReadDir(dir)
 	for _, e := range entries {
 		if strings.HasSuffix(e.Name(), ".wal") {

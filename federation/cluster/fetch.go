@@ -70,6 +70,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return err
 	}
+	// Keep preserves the current state file for diagnosis before it is replaced.
 	if err := state.Keep(); err != nil {
 		return errors.Join(err, content.Close())
 	}
@@ -119,7 +120,7 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return c.storage.snaps.Open(list[0].ID)
 }
 
-// copyInChunks copies n bytes, and sets a new deadline on timed for each chunk.
+// copyInChunks copies n bytes, and sets a new deadline on conn for each chunk.
 func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Conn, n int64) error {
 	for n > 0 {
 		if err := conn.SetDeadline(time.Now().Add(transportTimeout)); err != nil {

@@ -145,6 +145,7 @@ func statusError(node string, s status, reply []byte) error {
 func errorStatus(err error) (status, []byte) {
 	s := statusUnknown
 	switch {
+	// This case comes first because such an error may also wrap one of the errors below.
 	case errors.Is(err, ErrUnknownOutcome):
 	case errors.Is(err, ErrNoLeader), errors.Is(err, ErrClosed):
 		s = statusNoLeader

@@ -76,6 +76,7 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	return repairStorage(cfg, func(*storage, *Config) error { return nil })
 }
 
+// commitMark asks the leader on conn to commit a mark entry (see compare.go), and waits for the result.
 func commitMark(ctx context.Context, conn net.Conn) error {
 	payload, err := encodeProposal([]ledger.Command{{Kind: fsm.KindMark}})
 	if err != nil {
@@ -137,6 +138,8 @@ func (s *storage) markVotedInTerm(term uint64) error {
 		s.logs.Set([]byte("LastVoteCand"), []byte("unknown")), s.logs.SetUint64([]byte(keyTerm), term))
 }
 
+// reseed makes sure that the newest snapshot covers this node's state, and then empties the log. A snapshot that it
+// writes lists this node and other, if not nil, as the members.
 func (s *storage) reseed(cfg *Config, other *Server) error {
 	conf := singleNodeConfiguration(cfg)
 	if other != nil {

@@ -92,7 +92,8 @@ func (c *Cluster) Remove(ctx context.Context, node string) error {
 	return nil
 }
 
-// runOnLeader runs an operation on the leader: it calls here if this node is the leader, and otherwise forwards op.
+// runOnLeader runs an operation on the leader: it calls runLocally if this node is the leader, and otherwise forwards
+// op.
 func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte, runLocally func() error) error {
 	return c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {

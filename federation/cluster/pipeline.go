@@ -31,10 +31,10 @@ func (t failFastTransport) AppendEntriesPipeline(
 		stored:         make(chan struct{}, 1),
 	}
 	p.relaying.Go(p.relayResponses)
-	// pipeline.Close does not wait for this, because an unresponsive follower would block it
+	// pipeline.Close does not wait for this goroutine, because an unresponsive follower would block it.
 	t.notices.sending.Go(func() {
 		t.notices.notifyFollower(p, func(r *raft.AppendEntriesRequest) {
-			// raft's own messages deliver the commit index later
+			// A failure is harmless, because raft's own messages deliver the commit index later.
 			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse))
 		})
 	})
@@ -60,6 +60,8 @@ func (p *pipeline) AppendEntries(
 	return p.AppendPipeline.AppendEntries(r, answer)
 }
 
+// relayResponses passes the follower's responses on to raft and records its progress. It closes the wrapped pipeline
+// after the first failed response.
 func (p *pipeline) relayResponses() {
 	for succeeded := true; succeeded; {
 		select {

@@ -59,7 +59,8 @@ type readResult struct {
 	err   error
 }
 
-// requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it.
+// requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it. forwarded is true
+// for a request that came from another node.
 func (c *Cluster) requestReadIndex(ctx context.Context, forwarded bool) (uint64, error) {
 	p := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
 	select {

@@ -48,7 +48,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 		return fmt.Errorf("reading the term: %w", err)
 	}
 	index, appliedTerm := cfg.FSM.Applied()
-	// any message from an old leader has a lower term
+	// The commands get a new term, so that any message from an old leader has a lower one.
 	index = index + 1
 	term = max(term, appliedTerm) + 1
 	data, err := fsm.EncodeEntry(commands)

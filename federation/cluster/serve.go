@@ -22,7 +22,7 @@ func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	defer c.serving.Done()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// fails only if conn is already closed
+	// Cancellation aborts pending I/O through a deadline in the past. SetDeadline fails only if conn is already closed.
 	unbind := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer unbind()
 	c.serving.Go(func() {
