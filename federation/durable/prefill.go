@@ -22,6 +22,7 @@ type SizedFile interface {
 // blocks changes no file system metadata, and so costs about half as much as one that writes them for the first time.
 // The zero value is ready to use. Only the file's single writer may use it.
 type Prefill struct {
+	// used is the offset at which the data ends, and filled is the offset at which the zeros end.
 	used, filled int64
 	avgWrite     int64 // moving average of the write size
 }
