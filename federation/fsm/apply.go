@@ -104,7 +104,7 @@ func (u *undoError) Error() string {
 // and by tests. On an *undoError the caller must roll back, add the error's outcome to known, and retry. On any other
 // error it must roll back and stop the replica.
 func applyLogs(
-	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[commandPos]attemptOutcome,
+	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (*batch, error) {
 	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
 	for i, l := range logs {
@@ -120,7 +120,7 @@ func applyLogs(
 			continue
 		}
 		if l.Type == raft.LogCommand {
-			results, err := applyEntry(tx, reg, l, known, out)
+			results, err := applyEntry(tx, reg, l, outcomes, out)
 			if err != nil {
 				return out, err
 			}
@@ -146,7 +146,7 @@ func fatalError(l *raft.Log, step string, err error) error {
 }
 
 func applyEntry(
-	tx *bbolt.Tx, reg *registry, l *raft.Log, known map[commandPos]attemptOutcome, out *batch,
+	tx *bbolt.Tx, reg *registry, l *raft.Log, outcomes map[commandPos]attemptOutcome, out *batch,
 ) ([]ledger.Result, error) {
 	cmds, err := DecodeEntry(l.Data)
 	if err != nil {
@@ -168,12 +168,12 @@ func applyEntry(
 			continue
 		}
 		at := commandPos{l.Index, i}
-		v := known[at]
-		if v.refusal == nil {
+		outcome := outcomes[at]
+		if outcome.refusal == nil {
 			e := execution{tx: tx, reg: reg, root: c, out: out}
-			skipAudit := v.skipAudit
-			results[i].Value, v, err = e.execute(v)
-			v.skipAudit = skipAudit
+			skipAudit := outcome.skipAudit
+			results[i].Value, outcome, err = e.execute(outcome)
+			outcome.skipAudit = skipAudit
 			var undoErr *undoError
 			switch {
 			case errors.As(err, &undoErr):
@@ -183,22 +183,22 @@ func applyEntry(
 				return nil, fatalError(l, "applying", err)
 			}
 		}
-		if v.refusal != nil {
-			results[i].Err = v.refusal
+		if outcome.refusal != nil {
+			results[i].Err = outcome.refusal
 			out.refused++
 		}
-		if v.panic != "" {
-			out.panics = append(out.panics, v.panic)
+		if outcome.panic != "" {
+			out.panics = append(out.panics, outcome.panic)
 		}
-		if v.skipAudit {
+		if outcome.skipAudit {
 			out.unaudited++
 		} else if err := writeAuditRecord(tx, reg, c, results[i], out); err != nil {
 			var undoErr *undoError
 			if !errors.As(err, &undoErr) {
 				return nil, fatalError(l, "writing down", err)
 			}
-			v.skipAudit = true
-			return nil, &undoError{at: at, attemptOutcome: v}
+			outcome.skipAudit = true
+			return nil, &undoError{at: at, attemptOutcome: outcome}
 		}
 	}
 	return results, nil

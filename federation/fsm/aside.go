@@ -17,31 +17,31 @@ const asideSuffix = ".aside"
 
 // openReadable opens the state. An unreadable file is renamed with asideSuffix and replaced by an empty state, which
 // the Raft log and snapshots refill. The aside result is the reason for that, or nil if the file was readable.
-func openReadable(path string, names []string) (s *store, aside, err error) {
+func openReadable(path string, buckets []string) (s *store, asideReason, err error) {
 	err = verifyFile(path)
 	if err == nil {
-		s, err = openVerified(path, names)
+		s, err = openVerified(path, buckets)
 	}
 	if !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrUnreadable) {
 		return s, nil, err
 	}
-	aside = err
+	asideReason = err
 	if err := durable.Replace(path, path+asideSuffix); err != nil {
-		return nil, nil, errors.Join(aside, err)
+		return nil, nil, errors.Join(asideReason, err)
 	}
-	s, err = openStore(path, names)
-	return s, aside, err
+	s, err = openStore(path, buckets)
+	return s, asideReason, err
 }
 
 // openVerified calls openStore for a file that passed verifyFile. bbolt reports any remaining damage by panicking,
 // which is converted to ErrCorrupt.
-func openVerified(path string, names []string) (s *store, err error) {
+func openVerified(path string, buckets []string) (s *store, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("opening the state %s: %w: %v", path, ErrCorrupt, p)
 		}
 	}()
-	return openStore(path, names)
+	return openStore(path, buckets)
 }
 
 // verifyFile reads the whole file to detect damage. bbolt reads part of it on every open to find the free pages, but in

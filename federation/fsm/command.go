@@ -138,14 +138,14 @@ func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 	if len(b) < CommandOverheadBytes {
 		return 0, fmt.Errorf("%w: %d bytes left, a command has at least %d", ErrCorrupt, len(b), CommandOverheadBytes)
 	}
-	detail := int(binary.BigEndian.Uint16(b[35:]))
-	body := int(binary.BigEndian.Uint32(b[37:]))
-	if detail > ledger.DetailBytesMax || body > BodyBytesMax || detail+body > len(b)-CommandOverheadBytes {
-		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detail, body,
+	detailLen := int(binary.BigEndian.Uint16(b[35:]))
+	bodyLen := int(binary.BigEndian.Uint32(b[37:]))
+	if detailLen > ledger.DetailBytesMax || bodyLen > BodyBytesMax || detailLen+bodyLen > len(b)-CommandOverheadBytes {
+		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detailLen, bodyLen,
 			len(b)-CommandOverheadBytes)
 	}
-	middle := CommandOverheadBytes + detail
-	end := middle + body
+	bodyStart := CommandOverheadBytes + detailLen
+	end := bodyStart + bodyLen
 	*c = ledger.Command{
 		Kind:    binary.BigEndian.Uint16(b),
 		Version: b[2],
@@ -157,10 +157,10 @@ func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 			Number: binary.BigEndian.Uint32(b[29:]),
 			Roles:  binary.BigEndian.Uint16(b[33:]),
 		},
-		Body: b[middle:end:end],
+		Body: b[bodyStart:end:end],
 	}
-	if detail > 0 {
-		c.Detail = b[CommandOverheadBytes:middle:middle]
+	if detailLen > 0 {
+		c.Detail = b[CommandOverheadBytes:bodyStart:bodyStart]
 	}
 	return end, nil
 }

@@ -28,32 +28,32 @@ type execution struct {
 func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
-		v := attemptOutcome{panic: p.text}
+		outcome := attemptOutcome{panic: p.text}
 		if previous.panic != "" { // a second panic is caused by the command and is not transient
-			v.refusal = &ledger.Refusal{
+			outcome.refusal = &ledger.Refusal{
 				Code: ledger.CodePanic,
 				Text: fmt.Sprintf(
 					"table %q failed on command kind %d: it has had no effect, and the program has a fault to report",
 					p.table, p.kind),
 			}
 		}
-		return nil, attemptOutcome{}, &undoError{attemptOutcome: v}
+		return nil, attemptOutcome{}, &undoError{attemptOutcome: outcome}
 	}
 	return value, attemptOutcome{refusal: refusal}, err
 }
 
 // run applies one command and then its follow-ups. The command from the log has depth 0.
 func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, error) {
-	o := e.reg.kinds[c.Kind]
-	tx := ledger.NewTx(e.tx.Bucket(o.name))
+	info := e.reg.kinds[c.Kind]
+	tx := ledger.NewTx(e.tx.Bucket(info.name))
 	e.out.commands++
-	value, refusal, err := applyCommand(tx, o, c)
+	value, refusal, err := applyCommand(tx, info, c)
 	if err != nil || refusal != nil {
 		return nil, refusal, err
 	}
-	e.out.changed[change{string(o.name), ""}] = true
+	e.out.changed[change{string(info.name), ""}] = true
 	for _, topic := range tx.Topics() {
-		e.out.changed[change{string(o.name), topic}] = true
+		e.out.changed[change{string(info.name), topic}] = true
 	}
 	for i, next := range tx.FollowUps() {
 		e.followUps++
@@ -104,8 +104,8 @@ func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result led
 		return &undoError{}
 	}
 	e := execution{tx: tx, reg: reg, root: record, out: out}
-	_, v, err := e.execute(attemptOutcome{})
-	if v.refusal != nil {
+	_, outcome, err := e.execute(attemptOutcome{})
+	if outcome.refusal != nil {
 		return &undoError{}
 	}
 	return err
@@ -130,20 +130,20 @@ func (p *tablePanic) Error() string { return p.text }
 // applyCommand calls the table's Apply. A read fault in the memory-mapped file arrives as a panic with an address. It
 // is caused by this replica's disk, so it stops the state machine. Any other panic is a bug that affects every replica
 // equally.
-func applyCommand(tx *ledger.Tx, o tableInfo, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
+func applyCommand(tx *ledger.Tx, info tableInfo, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
 	defer func() {
 		p := recover()
 		if p == nil {
 			return
 		}
-		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", o.name, c.Kind, c.Version, p, debug.Stack())
+		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", info.name, c.Kind, c.Version, p, debug.Stack())
 		if _, isFault := p.(interface{ Addr() uintptr }); isFault {
 			err = fmt.Errorf("reading the state: %s", text)
 			return
 		}
-		err = &tablePanic{string(o.name), c.Kind, text}
+		err = &tablePanic{string(info.name), c.Kind, text}
 	}()
-	v, applyErr := o.table.Apply(tx, c)
+	v, applyErr := info.table.Apply(tx, c)
 	if applyErr != nil {
 		return nil, ledger.RefusalOf(applyErr), nil
 	}

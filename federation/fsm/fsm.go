@@ -26,17 +26,17 @@ type FSM struct {
 
 	avoidRedo atomic.Bool
 
-	mu       sync.Mutex
-	failed   chan struct{} // closed when the state machine stops; replaced by Reopen
-	cur      *store        // nil after Close
-	at       position
-	replayed uint64 // highest index received from Raft or restored since Open
-	fatal    error
-	aside    error // why the state file was set aside when last opened
-	stats    Stats
-	watch    watchers
-	marks    chan *Mark // holds the newest mark not yet received
-	closeErr func() error
+	mu        sync.Mutex
+	failed    chan struct{} // closed when the state machine stops; replaced by Reopen
+	cur       *store        // nil after Close
+	at        position
+	replayed  uint64 // highest index received from Raft or restored since Open
+	fatal     error
+	aside     error // why the state file was set aside when last opened
+	stats     Stats
+	watch     watchers
+	marks     chan *Mark // holds the newest mark not yet received
+	closeOnce func() error
 }
 
 // Stats holds the state machine's counters since Open.
@@ -92,11 +92,11 @@ func (f *FSM) Close() error {
 	f.mu.Lock()
 	if s := f.cur; s != nil {
 		f.cur = nil
-		f.closeErr = sync.OnceValue(s.close)
-	} else if f.closeErr == nil { // a Reopen has failed
-		f.closeErr = func() error { return nil }
+		f.closeOnce = sync.OnceValue(s.close)
+	} else if f.closeOnce == nil { // a Reopen has failed
+		f.closeOnce = func() error { return nil }
 	}
-	closeOnce := f.closeErr
+	closeOnce := f.closeOnce
 	f.dropMark()
 	f.mu.Unlock()
 	return closeOnce()
@@ -129,11 +129,11 @@ func (f *FSM) Failed() <-chan struct{} {
 // concurrently with Apply. It waits for current readers, and new readers get ErrClosed until a call to Reopen succeeds.
 func (f *FSM) Reopen() error {
 	f.mu.Lock()
-	old, closing := f.cur, f.closeErr
+	old, closeOnce := f.cur, f.closeOnce
 	f.cur = nil
 	f.dropMark()
 	f.mu.Unlock()
-	if closing != nil {
+	if closeOnce != nil {
 		return ErrClosed
 	}
 	if old != nil {
@@ -151,7 +151,7 @@ func (f *FSM) Reopen() error {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.closeErr != nil { // closed meanwhile
+	if f.closeOnce != nil { // closed meanwhile
 		return errors.Join(ErrClosed, s.close())
 	}
 	f.cur = s
@@ -249,18 +249,18 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 // commit runs applyLogs in a transaction, and retries it for each command that has to be undone. A command's result
 // therefore depends only on the commands before it, and never on how Raft batched the entries.
 func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
-	known := map[commandPos]attemptOutcome{}
+	outcomes := map[commandPos]attemptOutcome{}
 	for {
-		out, err := f.transact(s, at, logs, known)
+		out, err := f.transact(s, at, logs, outcomes)
 		var undoErr *undoError
 		if !errors.As(err, &undoErr) {
 			return out, err
 		}
-		known[undoErr.at] = undoErr.attemptOutcome
+		outcomes[undoErr.at] = undoErr.attemptOutcome
 		f.mu.Lock()
 		f.stats.Undone++
 		f.mu.Unlock()
-		if len(logs) > 1 && len(known) >= undosPerBatchMax {
+		if len(logs) > 1 && len(outcomes) >= undosPerBatchMax {
 			return nil, errSplitBatch
 		}
 	}
@@ -269,7 +269,7 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 // transact runs applyLogs in one transaction. Memory faults in the mapped file and panics inside bbolt become errors
 // (see applyCommand).
 func (f *FSM) transact(
-	s *store, at position, logs []*raft.Log, known map[commandPos]attemptOutcome,
+	s *store, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	committing := false
@@ -289,7 +289,7 @@ func (f *FSM) transact(
 		if !s.db.NoSync {
 			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
-		out, err = applyLogs(tx, f.reg, at, logs, known)
+		out, err = applyLogs(tx, f.reg, at, logs, outcomes)
 		if err != nil {
 			return err
 		}

@@ -20,13 +20,13 @@ import (
 // openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
 // checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again.
 func openRecovered(path string, reg *registry) (s *store, aside, err error) {
-	saved, err := os.ReadFile(path + redoSuffix)
+	redoData, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return openReadable(path, reg.names)
 	}
 	var logs []*raft.Log
 	if err == nil {
-		logs, err = rollBack(path, saved)
+		logs, err = rollBack(path, redoData)
 	}
 	ignored := errors.Is(err, errForeignCheckpoint)
 	if err != nil && !ignored {
@@ -61,8 +61,8 @@ var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 
 // rollBack restores the checkpoint's meta pages and returns the entries applied after the checkpoint. It changes
 // nothing if the redo file has no checkpoint, or one of a different state file.
-func rollBack(path string, saved []byte) (logs []*raft.Log, err error) {
-	c, err := decodeRedo(saved)
+func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
+	c, err := decodeRedo(redoData)
 	if c == nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 
 // reapply applies all entries in one flushed transaction.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
-	known := map[commandPos]attemptOutcome{}
+	outcomes := map[commandPos]attemptOutcome{}
 	applyAll := func(tx *bbolt.Tx) error {
 		at, err := readMeta(tx)
 		if err == nil {
@@ -153,7 +153,7 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		}
 		for rest := logs; len(rest) > 0 && err == nil; {
 			var out *batch
-			out, err = applyLogs(tx, reg, at, rest, known) // stops after a mark
+			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after a mark
 			at = out.at
 			rest = rest[len(out.responses):]
 		}
@@ -165,6 +165,6 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		if !ok {
 			return err
 		}
-		known[undoErr.at] = undoErr.attemptOutcome
+		outcomes[undoErr.at] = undoErr.attemptOutcome
 	}
 }

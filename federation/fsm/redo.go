@@ -22,11 +22,11 @@ type redoLog struct {
 	db    *bbolt.DB
 	state *os.File // the file that db has open
 
-	file       *os.File  // nil until the first small transaction
-	checkpoint *bbolt.Tx // keeps its pages from being reused; nil while bbolt flushes every commit
-	last       int64     // offset of the newest record
-	end        int64     // offset for the next record
-	seed       uint32    // the header's checksum, which seeds the records' checksums
+	file             *os.File  // nil until the first small transaction
+	checkpoint       *bbolt.Tx // keeps its pages from being reused; nil while bbolt flushes every commit
+	lastRecordOffset int64     // offset of the newest record
+	end              int64     // offset for the next record
+	seed             uint32    // the header's checksum, which seeds the records' checksums
 
 	// These are reused to avoid allocations.
 	metas  metaPages
@@ -98,7 +98,7 @@ func (r *redoLog) append(logs []*raft.Log) (err error) {
 		b, r.seed = appendRedoHeader(b, uint64(r.checkpoint.ID()), &r.metas)
 		r.db.NoSync = true
 	}
-	r.last = r.end + int64(len(b))
+	r.lastRecordOffset = r.end + int64(len(b))
 	r.buffer = appendRedoRecord(b, r.seed, r.metas.sums(), logs)
 	if _, err := r.file.WriteAt(r.buffer, r.end); err != nil {
 		return err
@@ -118,7 +118,7 @@ func (r *redoLog) abandonCommit(cause error) {
 	// Blank out the last record. No reader has seen its entries, and Raft applies them again. Without them, recovery
 	// needs no more space than the state already had, so it also works on a full disk. If this write fails, recovery
 	// applies them, which is also correct.
-	_, _ = r.file.WriteAt(appendRedoRecord(nil, r.seed, r.metas.sums(), nil), r.last)
+	_, _ = r.file.WriteAt(appendRedoRecord(nil, r.seed, r.metas.sums(), nil), r.lastRecordOffset)
 }
 
 // flushState flushes the state file so that it is complete without the redo file, and invalidates the checkpoint.
@@ -156,13 +156,13 @@ func (r *redoLog) close() error {
 	if r.file == nil {
 		return nil
 	}
-	reported := r.failed != nil
+	alreadyFailed := r.failed != nil
 	err := r.flushState()
 	r.release()
 	file := r.file
 	r.file = nil
 	switch {
-	case reported:
+	case alreadyFailed:
 		return file.Close()
 	case err != nil:
 		return fmt.Errorf("flushing the state: %w", errors.Join(err, file.Close()))

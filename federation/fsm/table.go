@@ -89,16 +89,16 @@ func newRegistry(specs []Spec) (*registry, error) {
 
 // check returns an error if this replica cannot apply c.
 func (r *registry) check(c *ledger.Command) error {
-	o, known := r.kinds[c.Kind]
+	info, known := r.kinds[c.Kind]
 	switch {
 	case c.Kind == KindMark:
 		return nil
 	case !known:
 		return fmt.Errorf("command kind %d version %d: no table of this version of the program applies this kind: install the version the rest of the site runs: %w",
 			c.Kind, c.Version, ErrTooNew)
-	case c.Version > o.maxVersion:
+	case c.Version > info.maxVersion:
 		return fmt.Errorf("command kind %d version %d: table %q of this version of the program reads up to version %d: install the version the rest of the site runs: %w",
-			c.Kind, c.Version, o.name, o.maxVersion, ErrTooNew)
+			c.Kind, c.Version, info.name, info.maxVersion, ErrTooNew)
 	default:
 		return nil
 	}
