@@ -101,8 +101,8 @@ func (u *undoError) Error() string {
 }
 
 // applyLogs is the core of the state machine. It depends only on its arguments, and is used by Raft, by crash recovery
-// and by tests. On an *undoError the caller must roll back, add the error's outcome to known, and retry. On any other
-// error it must roll back and stop the replica.
+// and by tests. On an *undoError the caller must roll back, add the error's outcome to outcomes, and retry. On any
+// other error it must roll back and stop the replica.
 func applyLogs(
 	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (*batch, error) {
@@ -145,6 +145,8 @@ func fatalError(l *raft.Log, step string, err error) error {
 	return &FatalError{Step: step, Index: l.Index, Err: err}
 }
 
+// applyEntry applies the commands of one log entry, each followed by its audit record, and returns their results. A
+// command that has a refusal in outcomes, from an earlier attempt at the transaction, is not run again.
 func applyEntry(
 	tx *bbolt.Tx, reg *registry, l *raft.Log, outcomes map[commandPos]attemptOutcome, out *batch,
 ) ([]ledger.Result, error) {
@@ -171,6 +173,7 @@ func applyEntry(
 		outcome := outcomes[at]
 		if outcome.refusal == nil {
 			e := execution{tx: tx, reg: reg, root: c, out: out}
+			// execute returns a new outcome, so skipAudit is carried over from the earlier attempt.
 			skipAudit := outcome.skipAudit
 			results[i].Value, outcome, err = e.execute(outcome)
 			outcome.skipAudit = skipAudit

@@ -16,7 +16,7 @@ import (
 const asideSuffix = ".aside"
 
 // openReadable opens the state. An unreadable file is renamed with asideSuffix and replaced by an empty state, which
-// the Raft log and snapshots refill. The aside result is the reason for that, or nil if the file was readable.
+// the Raft log and snapshots refill. asideReason says why the file was set aside, and is nil if it was readable.
 func openReadable(path string, buckets []string) (s *store, asideReason, err error) {
 	err = verifyFile(path)
 	if err == nil {
@@ -59,6 +59,7 @@ func verifyFile(path string) (err error) {
 	if err != nil {
 		return err
 	}
+	// A new bbolt file already has four pages.
 	if info.Size() < 4*storePageBytes {
 		return fmt.Errorf("%w: %d bytes", ErrCorrupt, info.Size())
 	}

@@ -134,6 +134,8 @@ func DecodeEntry(b []byte) ([]ledger.Command, error) {
 	return cmds, nil
 }
 
+// decodeCommand decodes the command at the start of b into c and returns its encoded length. The offsets follow the
+// entry layout above.
 func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 	if len(b) < CommandOverheadBytes {
 		return 0, fmt.Errorf("%w: %d bytes left, a command has at least %d", ErrCorrupt, len(b), CommandOverheadBytes)

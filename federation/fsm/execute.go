@@ -12,7 +12,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// execution tracks one command from the log and all its follow-up commands.
+// execution tracks one command from the log and all its follow-ups, which are the commands that tables queue to run
+// atomically with it.
 type execution struct {
 	tx            *bbolt.Tx
 	reg           *registry

@@ -26,16 +26,17 @@ type FSM struct {
 
 	avoidRedo atomic.Bool
 
-	mu        sync.Mutex
-	failed    chan struct{} // closed when the state machine stops; replaced by Reopen
-	cur       *store        // nil after Close
-	at        position
-	replayed  uint64 // highest index received from Raft or restored since Open
-	fatal     error
-	aside     error // why the state file was set aside when last opened
-	stats     Stats
-	watch     watchers
-	marks     chan *Mark // holds the newest mark not yet received
+	mu       sync.Mutex
+	failed   chan struct{} // closed when the state machine stops; replaced by Reopen
+	cur      *store        // nil after Close
+	at       position
+	replayed uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
+	fatal    error
+	aside    error // why the state file was set aside when last opened
+	stats    Stats
+	watch    watchers
+	marks    chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
+	// closeOnce closes the store and remembers the result. It is nil until Close is called.
 	closeOnce func() error
 }
 

@@ -126,6 +126,8 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 			recorded++
 		}
 	}
+	// valid counts the intact meta pages, and recorded counts those of them whose checksum is in the redo file. With no
+	// intact page, nothing proves that the file is a different one.
 	switch valid {
 	case 0:
 		return true

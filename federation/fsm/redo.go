@@ -47,6 +47,8 @@ func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid boo
 	size := redoRecordLen(logs)
 	// The size limit prevents growth of the memory map, which would wait forever for the checkpoint's transaction.
 	useRedo := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
+	// The current checkpoint ends if this transaction bypasses the redo file, if the redo file is full, or if the state
+	// has grown too much since the checkpoint.
 	if !useRedo || r.end+size > redoBytes || r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax {
 		if err := r.flushState(); err != nil {
 			return err
@@ -130,6 +132,7 @@ func (r *redoLog) flushState() error {
 	if r.failed != nil {
 		return r.failed
 	}
+	// Erasing the magic string invalidates the checkpoint.
 	_, r.failed = r.file.WriteAt(make([]byte, len(redoMagic)), 0)
 	if r.failed != nil {
 		return r.failed

@@ -65,6 +65,7 @@ func DecodeResults(b []byte) ([]ledger.Result, error) {
 		return nil, fmt.Errorf("results of %d bytes: %w: too short", len(b), ErrCorrupt)
 	}
 	count := int(binary.BigEndian.Uint16(b))
+	// Every result takes at least 5 bytes.
 	if count > resultsMax || count*5 > len(b)-2 {
 		return nil, fmt.Errorf("results: %w: %d of them in %d bytes", ErrCorrupt, count, len(b))
 	}

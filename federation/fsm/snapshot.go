@@ -36,6 +36,7 @@ func parseSnapshotHeader(b []byte) (position, error) {
 	if string(b[:8]) != snapshotMagic {
 		return position{}, fmt.Errorf("snapshot: %w: invalid header", ErrCorrupt)
 	}
+	// The format and the reserved field are read as one number.
 	if f := binary.BigEndian.Uint32(b[8:]); f != snapshotFormat<<16 {
 		return position{}, fmt.Errorf("snapshot of format %d.%d, this version reads %d.0: %w", f>>16, f&0xffff,
 			snapshotFormat, ErrTooNew)
