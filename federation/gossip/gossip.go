@@ -190,6 +190,7 @@ func (g *Gossip) recordChange(c Change, n *memberlist.Node, alive bool) {
 	g.changed = make(chan struct{})
 	for {
 		select {
+		// If the channel is full, the oldest event is dropped and the send is retried.
 		case g.events <- Event{c, m}:
 		default:
 			select {

@@ -25,12 +25,14 @@ var (
 // Meta is the metadata that a node publishes about itself. It is not verified, because the nodes of a site trust each
 // other.
 type Meta struct {
-	Addr    string // host:port of the node's link
-	Version string // of the program
+	Addr    string // host:port of the node's link transport
+	Version string // program version
 	Role    string // free-form, such as voter or probe
-	// on the node that maintains the link to the parent: when the link went down (RFC 3339); "" while it is up
+	// Cut is the time (RFC 3339) at which the connection to the parent site went down. It is set only on the node that
+	// maintains that connection, and is empty while the connection is up.
 	Cut string
-	// other sites may rely on the node to sign the data it sends; a trailing byte that earlier releases ignore
+	// Signs means that other sites may rely on this node to sign the data that it sends. It is encoded as a trailing
+	// byte, which earlier releases ignore.
 	Signs bool
 }
 
