@@ -363,10 +363,10 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 			return err
 		}
 		c.mu.Lock()
-		again := c.peerRetired
+		alreadyRetired := c.peerRetired
 		c.peerRetired, c.peerOpened = true, n
 		c.mu.Unlock()
-		if again {
+		if alreadyRetired {
 			return errors.New("second retire")
 		}
 		c.retire()
@@ -412,13 +412,13 @@ func (c *conn) isSuspect() bool {
 }
 
 func (c *conn) peerStats() PeerStats {
-	w := c.q.ConnectionStats()
+	quicStats := c.q.ConnectionStats()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return PeerStats{
 		Site: c.peer.Site, Node: c.peer.Node, Role: c.peer.Role, Dialed: c.dialed, Retiring: c.retired,
-		Silent: c.silentFor(time.Now()), RTT: w.SmoothedRTT, Streams: c.active,
-		BytesSent: w.BytesSent, BytesRecv: w.BytesReceived, Lost: w.PacketsLost,
+		Silent: c.silentFor(time.Now()), RTT: quicStats.SmoothedRTT, Streams: c.active,
+		BytesSent: quicStats.BytesSent, BytesRecv: quicStats.BytesReceived, Lost: quicStats.PacketsLost,
 	}
 }
 

@@ -93,25 +93,25 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		return
 	}
 	if err != nil {
-		he, ok := errors.AsType[*handshakeError](err)
+		failure, ok := errors.AsType[*handshakeError](err)
 		if !ok {
-			he = classifyHandshakeError(err, nil)
+			failure = classifyHandshakeError(err, nil)
 		}
-		ae, closed := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
-		closed = closed && ae.Remote
+		appErr, closedByPeer := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
+		closedByPeer = closedByPeer && appErr.Remote
 		switch {
-		case closed && ae.ErrorCode == codeAbandoned:
-			he = &handshakeError{reasonAbandoned, codeAbandoned, err}
+		case closedByPeer && appErr.ErrorCode == codeAbandoned:
+			failure = &handshakeError{reasonAbandoned, codeAbandoned, err}
 		case ctx.Err() != nil:
-			he = &handshakeError{reasonTimeout, codeTimeout, err}
-		case closed && ae.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
-			he = &handshakeError{reasonSelf, codeSelf, err}
-		case closed && ae.ErrorCode == codeUntrusted && he.reason == reasonMalformed:
-			he = &handshakeError{reasonRefused, codeHandshake, err}
+			failure = &handshakeError{reasonTimeout, codeTimeout, err}
+		case closedByPeer && appErr.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
+			failure = &handshakeError{reasonSelf, codeSelf, err}
+		case closedByPeer && appErr.ErrorCode == codeUntrusted && failure.reason == reasonMalformed:
+			failure = &handshakeError{reasonRefused, codeHandshake, err}
 		}
-		t.stats.countFailure(he.reason)
-		t.log.Debug("incoming link refused", "reason", failReasonNames[he.reason], "err", err)
-		_ = q.CloseWithError(he.code, "")
+		t.stats.countFailure(failure.reason)
+		t.log.Debug("incoming link refused", "reason", failReasonNames[failure.reason], "err", err)
+		_ = q.CloseWithError(failure.code, "")
 		return
 	}
 	handshakeSlot.release()

@@ -141,39 +141,39 @@ func prefixLengths(ip netip.Addr) [4]int {
 // connections, then the busiest subnet within it, and so on, and picks the oldest connection there. If that is the new
 // connection's own network, or one with no more connections than it, the victim must be older than handshakeGrace.
 // Otherwise many legitimate nodes could evict each other forever.
-func pickVictim(pool map[*slot]struct{}, next *slot) *slot {
-	list := []*slot{next}
+func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
+	candidates := []*slot{incoming}
 	for s := range pool {
-		list = append(list, s)
+		candidates = append(candidates, s)
 	}
 	for level := range 4 {
 		networks := map[netip.Prefix][]*slot{}
 		busiest := netip.Prefix{}
-		for _, s := range list {
+		for _, s := range candidates {
 			p, err := s.ip.Prefix(prefixLengths(s.ip)[level])
 			if err != nil {
 				return nil
 			}
 			networks[p] = append(networks[p], s)
 		}
-		for p, in := range networks {
-			if n := len(networks[busiest]); len(in) > n ||
-				len(in) == n && oldest(in).start.Before(oldest(networks[busiest]).start) {
+		for p, slots := range networks {
+			if n := len(networks[busiest]); len(slots) > n ||
+				len(slots) == n && oldest(slots).start.Before(oldest(networks[busiest]).start) {
 				busiest = p
 			}
 		}
-		own, err := next.ip.Prefix(prefixLengths(next.ip)[level])
-		list = networks[busiest]
+		own, err := incoming.ip.Prefix(prefixLengths(incoming.ip)[level])
+		candidates = networks[busiest]
 		switch {
 		case err != nil:
 			return nil
-		case own != busiest && len(networks[own]) < len(list):
-			return oldest(list) // busier than the new connection's network, so no grace period applies
+		case own != busiest && len(networks[own]) < len(candidates):
+			return oldest(candidates) // busier than the new connection's network, so no grace period applies
 		case own != busiest:
-			return oldestPastGrace(list)
+			return oldestPastGrace(candidates)
 		}
 	}
-	return oldestPastGrace(list)
+	return oldestPastGrace(candidates)
 }
 
 func oldest(list []*slot) *slot {

@@ -176,7 +176,7 @@ func (r *registry) remove(c *conn) {
 
 // registerAccepted registers a connection that the peer dialled. ok reports whether it is within the limits, and wait
 // whether the dialler should wait for our own connection.
-func (r *registry) registerAccepted(c *conn, flags byte) (wait, ok bool) {
+func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 	r.mu.Lock()
 	p, actions, ok := r.addLocked(c)
 	if !ok {
@@ -195,7 +195,7 @@ func (r *registry) registerAccepted(c *conn, flags byte) (wait, ok bool) {
 		if call != nil {
 			actions = append(actions, func() { call.finish(c, nil) })
 		}
-	case flags&helloReplaces != 0:
+	case helloFlags&helloReplaces != 0:
 		p.setPrimary(c)
 		actions = append(actions, old.supersede)
 	case old.dialed && r.ourDialWins(c) && time.Since(old.createdAt) < simultaneousDialWindow && !old.isSuspect():
