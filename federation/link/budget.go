@@ -73,8 +73,9 @@ func (c *conn) releaseStreamSlot() {
 	}
 }
 
-// reserveUnread counts n bytes that are being written to a lower site, and returns a function that releases them. If
-// the site leaves too much data unread, the stream is reset. A write is always allowed if it is the only one pending.
+// reserveUnread counts n bytes that are being written to another site that dialled this node, and returns a function
+// that releases them. If the site leaves too much data unread, the stream is reset. A write is always allowed if it is
+// the only one pending.
 func (s *Stream) reserveUnread(n int) (release func(), err error) {
 	usage := s.conn.usage
 	if usage == nil || s.conn.dialed {

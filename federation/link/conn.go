@@ -52,7 +52,7 @@ type conn struct {
 	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
 	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
 
-	promote chan struct{} // signalled when the peer asks to use this spare connection
+	promote chan struct{} // signalled when the peer asks to use this spare connection (see peerConns.spare)
 
 	mu              sync.Mutex
 	controlMu       sync.Mutex // serialises control writes; taken without holding mu
@@ -105,7 +105,8 @@ func (c *conn) sourceAddr() string {
 func (c *conn) run() {
 	// Transport.Close misses a connection that was established during shutdown, so close it here.
 	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
-	// the handshake may have used the old certificate, and Renewed missed it
+	// The identity was renewed during the handshake, which may have used the old certificate. Renewed did not see this
+	// connection, so retire it here.
 	if c.isOtherSite && c.renewals != c.t.renewals.Load() {
 		c.retire()
 	}
@@ -302,6 +303,8 @@ func (c *conn) advanceRetirement() {
 	if sendRetire {
 		c.retireSent = true
 	}
+	// The connection is drained when both sides have retired it, every stream that the peer announced has arrived, and
+	// no stream is open.
 	sendDrained := c.retireSent && c.peerRetired && c.peerStreamsSeen >= c.peerOpened && c.active == 0 && !c.drainedSent
 	if sendDrained {
 		c.drainedSent = true

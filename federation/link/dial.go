@@ -152,6 +152,7 @@ func (t *Transport) runDial(call *dialCall) {
 		return
 	}
 	if err := t.dial(ctx, call); err != nil {
+		// The dial failed. If the peer has connected in the meantime, use that connection instead.
 		if other := t.registry.endDial(call, true); other != nil {
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
@@ -204,6 +205,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		c.close(codeShutdown)
 		return fail(reasonTimeout, net.ErrClosed, net.ErrClosed)
 	}
+	// helloWait means that the peer is dialling too, and that its connection takes priority.
 	wait := theirs.flags&helloWait != 0
 	if wait {
 		t.awaitPeerConn(c)

@@ -150,7 +150,8 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 }
 
 // authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
-// replies. A third stream before the reply is a protocol violation.
+// replies. A third stream before the reply is a protocol violation. wait reports whether the connection is only a
+// spare, because our own dial to the peer takes priority.
 func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, wait bool, err error) {
 	select {
 	case <-q.HandshakeComplete():

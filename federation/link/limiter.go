@@ -41,7 +41,7 @@ type slot struct {
 	authenticated atomic.Bool // allows the receive windows to grow
 	release       func()      // frees the slot; idempotent
 
-	// aborts the handshake; nil until setAbort. This and evicted are guarded by handshakeLimiter.mu
+	// abort aborts the handshake. It is nil until setAbort. abort and evicted are guarded by handshakeLimiter.mu.
 	abort   context.CancelCauseFunc
 	evicted bool
 }
@@ -67,6 +67,7 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 		pool = l.pools[1]
 	}
 	s = &slot{start: time.Now(), ip: ip}
+	// Index 1 selects the /16 (IPv4) or /48 (IPv6) by which openByNetwork counts.
 	network, err := ip.Prefix(prefixLengths(ip)[1])
 	if err != nil {
 		return nil, false, errTooManyHandshakes
@@ -156,6 +157,7 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 			}
 			networks[p] = append(networks[p], s)
 		}
+		// Find the busiest network. Of equally busy ones, take the one with the oldest connection.
 		for p, slots := range networks {
 			if n := len(networks[busiest]); len(slots) > n ||
 				len(slots) == n && oldest(slots).start.Before(oldest(networks[busiest]).start) {

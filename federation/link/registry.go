@@ -186,6 +186,7 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 	old := p.primary
 	switch {
 	case old == nil || !old.usable():
+		// There is no usable connection yet. Use c, unless our own dial is in progress and wins.
 		call := r.findDialLocked(c.key)
 		if call != nil && r.ourDialWins(c) {
 			p.spare, wait = c, true
@@ -198,8 +199,10 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 	case helloFlags&helloReplaces != 0:
 		p.setPrimary(c)
 		actions = append(actions, old.supersede)
+	// Both sides dialled at about the same time, and our connection wins.
 	case old.dialed && r.ourDialWins(c) && time.Since(old.createdAt) < simultaneousDialWindow && !old.isSuspect():
 		p.spare, wait = c, true
+	// The peer dialled twice, and c is the earlier dial.
 	case !old.dialed && old.serial > c.serial:
 		actions = append(actions, c.retire)
 	default:
@@ -221,11 +224,13 @@ func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 		r.mu.Unlock()
 		return nil
 	}
+	// c is chosen unless the default case below keeps the old connection.
 	chosen, old := c, p.primary
 	switch {
 	case old == nil || !old.usable():
 	case replaces:
 		actions = append(actions, old.supersede)
+	// Either we dialled twice and c is the later dial, or both sides dialled and ours wins.
 	case old.dialed && old.serial < c.serial, !old.dialed && r.ourDialWins(c) && !yield:
 		actions = append(actions, old.retire)
 	default:
