@@ -52,16 +52,16 @@ func leakedStacks() []string {
 		buf = make([]byte, 2*len(buf))
 	}
 	var left []string
-	for i, g := range strings.Split(string(buf), "\n\n") {
-		if i == 0 || strings.Contains(g, "testing.(*T)") || strings.Contains(g, "testing.tRunner") ||
-			strings.Contains(g, "testing.(*B)") || strings.Contains(g, "testing.(*M)") {
+	for i, stack := range strings.Split(string(buf), "\n\n") {
+		if i == 0 || strings.Contains(stack, "testing.(*T)") || strings.Contains(stack, "testing.tRunner") ||
+			strings.Contains(stack, "testing.(*B)") || strings.Contains(stack, "testing.(*M)") {
 			continue
 		}
-		for _, mark := range []string{
+		for _, pkg := range []string{
 			"fengsui/federation/", "quic-go/quic-go", "hashicorp/memberlist", "hashicorp/raft",
 		} {
-			if strings.Contains(g, mark) {
-				left = append(left, g)
+			if strings.Contains(stack, pkg) {
+				left = append(left, stack)
 				break
 			}
 		}
