@@ -53,6 +53,7 @@ func leakedStacks() []string {
 	}
 	var left []string
 	for i, stack := range strings.Split(string(buf), "\n\n") {
+		// Skip the calling goroutine, which is listed first, and those of package testing.
 		if i == 0 || strings.Contains(stack, "testing.(*T)") || strings.Contains(stack, "testing.tRunner") ||
 			strings.Contains(stack, "testing.(*B)") || strings.Contains(stack, "testing.(*M)") {
 			continue
