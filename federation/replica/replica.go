@@ -188,6 +188,7 @@ func (r *Replica) Run(ctx context.Context) error {
 		if r.cfg.Final != nil && errors.Is(err, r.cfg.Final) {
 			return err
 		}
+		// A cluster that ran for longer than the maximum delay starts the backoff afresh.
 		if time.Since(began) > r.cfg.RetryMost {
 			retry.Reset()
 		}
@@ -311,7 +312,7 @@ func (r *Replica) Propose(ctx context.Context, cmds ...ledger.Command) (results 
 	return results, err
 }
 
-// Catchup returns when this node's state holds everything acknowledged in the site before.
+// Catchup waits until this node has applied every command that the site acknowledged before the call.
 func (r *Replica) Catchup(ctx context.Context) error {
 	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.Catchup(ctx) })
 }
