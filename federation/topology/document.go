@@ -57,19 +57,19 @@ func Parse(body []byte) (*Document, error) {
 	if len(body) > MaxDocumentBytes {
 		return nil, fmt.Errorf("a chart of %d bytes, at most %d", len(body), MaxDocumentBytes)
 	}
-	c := &Document{}
-	if err := json.Unmarshal(body, c); err != nil {
+	doc := &Document{}
+	if err := json.Unmarshal(body, doc); err != nil {
 		return nil, fmt.Errorf("read a chart: %w", err)
 	}
-	if _, err := identity.ParseSite(string(c.Top)); err != nil {
+	if _, err := identity.ParseSite(string(doc.Top)); err != nil {
 		return nil, fmt.Errorf("the top of a chart: %w", err)
 	}
-	for _, site := range c.Sites() {
-		if err := c.check(site); err != nil {
+	for _, site := range doc.Sites() {
+		if err := doc.check(site); err != nil {
 			return nil, fmt.Errorf("the place of %.20q: %w", site, err)
 		}
 	}
-	return c, nil
+	return doc, nil
 }
 
 func (d *Document) check(site identity.Site) error {

@@ -18,13 +18,13 @@ type Lineage struct {
 }
 
 // Set replaces the current topology document.
-func (l *Lineage) Set(c *Document) {
+func (l *Lineage) Set(doc *Document) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.cancelDoc != nil {
 		l.cancelDoc()
 	}
-	l.doc = c
+	l.doc = doc
 	l.docCtx = nil
 	l.cancelDoc = nil
 }
@@ -43,8 +43,8 @@ func (l *Lineage) current() (*Document, context.Context) {
 
 // Document returns the current topology document, or nil if none has been set.
 func (l *Lineage) Document() *Document {
-	c, _ := l.current()
-	return c
+	doc, _ := l.current()
+	return doc
 }
 
 // Changed returns a channel that is closed when the document is replaced. Call it before querying the topology, so that
