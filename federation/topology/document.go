@@ -30,7 +30,7 @@ type Document struct {
 type Place struct {
 	Name string `json:"name,omitempty"`
 	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty while its parent attests none
-	// an operator supplied Key; the old parent's attestation is ignored until the move ends
+	// Pinned means that an operator supplied Key. The old parent's attestation is then ignored until the move ends.
 	Pinned bool `json:"pinned,omitempty"`
 
 	Parent identity.Site   `json:"parent"`
@@ -72,6 +72,8 @@ func Parse(body []byte) (*Document, error) {
 	return doc, nil
 }
 
+// check validates a site's Place. Every code in it must be well formed and below the top site, and every site that
+// carries it (forwards its data upward) must be of a higher tier.
 func (d *Document) check(site identity.Site) error {
 	p := d.Places[site]
 	if len(p.Past) > maxPastCarriers {
@@ -156,6 +158,8 @@ func (d *Document) reaches(a, b identity.Site, upperSites func(Place) []identity
 	}
 	for queue, i := []identity.Site{b}, 0; i < len(queue); i++ {
 		placed := d.nearestPlaced(queue[i])
+		// An ancestor by code counts only if no site with a Place lies between the two, because a Place overrides the
+		// codes above it.
 		if a.Contains(queue[i]) && (placed == "" || placed.Contains(a)) {
 			return true
 		}
@@ -215,10 +219,10 @@ func (d *Document) Scope(site identity.Site) (text []byte) {
 	return text
 }
 
-// Role is the relation of an upper site to a site that connects its uplink to it.
+// Role says in which capacity an upper site accepts the uplink of a lower site.
 type Role string
 
-// The roles, in order of preference.
+// The roles, in order of preference. Each is named after the field of Place that grants it.
 const (
 	Next   Role = "next"
 	Parent Role = "parent"

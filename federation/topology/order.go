@@ -21,8 +21,10 @@ type Order struct {
 	To       identity.Site `json:"to,omitempty" pattern:"^[0-9]{6,18}$"`
 	Children bool          `json:"children,omitempty" doc:"backup: for each child of the site, not for itself"`
 	Direct   bool          `json:"direct,omitempty" doc:"backup: what is urgent may go to the topmost site"`
-	Key      string        `json:"key,omitempty" pattern:"^[0-9a-f]{64}$" doc:"move: fingerprint of the site's key, where its parent's word is not to count"`
-	Force    bool          `json:"force,omitempty" doc:"wait for nobody, though records may stay behind"`
+	// Key is the fingerprint of the site's key, for a move in which the old parent's attestation is not trusted.
+	Key string `json:"key,omitempty" pattern:"^[0-9a-f]{64}$" doc:"move: fingerprint of the site's key, where its parent's word is not to count"`
+	// Force applies the order without waiting for the sites involved, even if records are left behind.
+	Force bool `json:"force,omitempty" doc:"wait for nobody, though records may stay behind"`
 }
 
 // Settled reports whether no move is in progress.
