@@ -112,11 +112,11 @@ func (u *Uplink) Run(ctx context.Context) error {
 }
 
 // Call opens one stream to any node of a site, independently of the uplink.
-func Call(ctx context.Context, t *link.Transport, at Parent, k link.Kind) (*link.Stream, error) {
-	if len(at.Addrs) == 0 {
-		return nil, fmt.Errorf("no address of %s is known", at.Site)
+func Call(ctx context.Context, t *link.Transport, site Parent, k link.Kind) (*link.Stream, error) {
+	if len(site.Addrs) == 0 {
+		return nil, fmt.Errorf("no address of %s is known", site.Site)
 	}
-	_, target, err := (&Uplink{cfg: Config{Transport: t}}).dialRound(ctx, at)
+	_, target, err := (&Uplink{cfg: Config{Transport: t}}).dialRound(ctx, site)
 	if err != nil {
 		return nil, err
 	}
@@ -280,14 +280,14 @@ func (u *Uplink) setDisconnected(err error) {
 	site := u.cfg.Parent().Site
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	was := u.state.Connected
-	if err != nil && !was {
+	wasConnected := u.state.Connected
+	if err != nil && !wasConnected {
 		u.state.FailedRounds++
 	}
 	u.conn = nil
 	u.state.Err = err
 	u.state.Site = site
-	if !was {
+	if !wasConnected {
 		return
 	}
 	u.state.Connected = false
@@ -332,7 +332,7 @@ func (u *Uplink) Open(ctx context.Context, k link.Kind) (*link.Stream, error) {
 		conn := u.conn
 		target := u.target
 		changed := u.changed
-		last := u.state.Err
+		lastErr := u.state.Err
 		u.mu.Unlock()
 		if conn != nil {
 			s, err := u.cfg.Transport.OpenStream(ctx, target, k)
@@ -342,12 +342,12 @@ func (u *Uplink) Open(ctx context.Context, k link.Kind) (*link.Stream, error) {
 			if ctx.Err() == nil {
 				u.requestReconnect(conn)
 			}
-			last = err
+			lastErr = err
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("open %v stream: %w: %w", k, ErrOffline, errors.Join(context.Cause(ctx), last))
+			return nil, fmt.Errorf("open %v stream: %w: %w", k, ErrOffline, errors.Join(context.Cause(ctx), lastErr))
 		}
 	}
 }
