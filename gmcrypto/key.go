@@ -119,11 +119,11 @@ func (k *PrivateKey) Decrypt(ct []byte) ([]byte, error) {
 	if len(ct) > plaintextMax+256 {
 		return nil, ErrDecrypt
 	}
-	pt, err := k.holder.Decrypt(ct)
+	plaintext, err := k.holder.Decrypt(ct)
 	if err != nil {
 		return nil, ErrDecrypt
 	}
-	return pt, nil
+	return plaintext, nil
 }
 
 // SM2 returns the underlying library key, or nil for a HeldKey. Only sub-packages of gmcrypto may use it.
@@ -158,9 +158,9 @@ func (k *PrivateKey) MarshalText() ([]byte, error) {
 // PublicKey is an SM2 public key: a point on the curve sm2p256v1, checked when
 // it was made.
 type PublicKey struct {
-	key *ecdsa.PublicKey
-	pt  *ecdh.PublicKey
-	raw []byte
+	key   *ecdsa.PublicKey
+	point *ecdh.PublicKey
+	raw   []byte
 }
 
 // ParsePublicKey reads the 65-byte uncompressed form and checks that the point
@@ -181,11 +181,11 @@ func ParsePublicKey(b []byte) (*PublicKey, error) {
 func FromECDSA(k *ecdsa.PublicKey) (*PublicKey, error) { return newPublicKey(k) }
 
 func newPublicKey(k *ecdsa.PublicKey) (*PublicKey, error) {
-	pt, err := sm2.PublicKeyToECDH(k)
+	point, err := sm2.PublicKeyToECDH(k)
 	if err != nil {
 		return nil, fmt.Errorf("SM2 public key: %w", err)
 	}
-	return &PublicKey{key: k, pt: pt, raw: pt.Bytes()}, nil
+	return &PublicKey{key: k, point: point, raw: point.Bytes()}, nil
 }
 
 // Bytes returns a copy of the 65-byte uncompressed form.
@@ -204,11 +204,11 @@ func (p *PublicKey) String() string { return p.Fingerprint().String() }
 
 // Encrypt encrypts 1 byte to 64 KiB for the owner of the private key (GB/T 32918.4, ASN.1 form). The ciphertext does
 // not authenticate its sender.
-func (p *PublicKey) Encrypt(pt []byte) ([]byte, error) {
-	if len(pt) == 0 || len(pt) > plaintextMax {
-		return nil, fmt.Errorf("encrypt with SM2: %d bytes, want 1 to %d", len(pt), plaintextMax)
+func (p *PublicKey) Encrypt(plaintext []byte) ([]byte, error) {
+	if len(plaintext) == 0 || len(plaintext) > plaintextMax {
+		return nil, fmt.Errorf("encrypt with SM2: %d bytes, want 1 to %d", len(plaintext), plaintextMax)
 	}
-	ct, err := sm2.EncryptASN1(rand.Reader, p.key, pt)
+	ct, err := sm2.EncryptASN1(rand.Reader, p.key, plaintext)
 	if err != nil {
 		return nil, fmt.Errorf("encrypt with SM2: %w", err)
 	}
@@ -219,4 +219,4 @@ func (p *PublicKey) Encrypt(pt []byte) ([]byte, error) {
 func (p *PublicKey) SM2() *ecdsa.PublicKey { return p.key }
 
 // ECDH returns the key in the form used by the SM2 key exchange. Only sub-packages of gmcrypto may use it.
-func (p *PublicKey) ECDH() *ecdh.PublicKey { return p.pt }
+func (p *PublicKey) ECDH() *ecdh.PublicKey { return p.point }
