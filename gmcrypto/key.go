@@ -176,8 +176,8 @@ func ParsePublicKey(b []byte) (*PublicKey, error) {
 	return newPublicKey(k)
 }
 
-// FromECDSA wraps a public key that the X.509 parser found; it fails for a
-// curve other than sm2p256v1. For the packages below gmcrypto.
+// FromECDSA wraps a public key from the X.509 parser. It fails for a curve other than sm2p256v1. It is meant for the
+// sub-packages of gmcrypto.
 func FromECDSA(k *ecdsa.PublicKey) (*PublicKey, error) { return newPublicKey(k) }
 
 func newPublicKey(k *ecdsa.PublicKey) (*PublicKey, error) {

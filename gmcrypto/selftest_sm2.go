@@ -67,7 +67,8 @@ func selfTestDecryption() error {
 	return nil
 }
 
-// GB/T 32918.5-2017 annex B: both sides must derive the published 128-bit key.
+// selfTestExchange follows GB/T 32918.5-2017 annex B: both sides must derive the published 128-bit key. dA and dB are
+// the static keys of the parties A and B, and rA and rB their ephemeral keys.
 func selfTestExchange() error {
 	const wantKey = "6c89347354de2484c60b4ab1fde4c6e5"
 	scalars := []string{
