@@ -98,6 +98,7 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	r := &d.recv
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	// seen is a circular bitmap with one bit for each counter in the replay window.
 	word := &r.seen[counter/64%uint64(len(r.seen))]
 	bit := uint64(1) << (counter % 64)
 	old := counter <= r.highest

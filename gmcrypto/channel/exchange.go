@@ -44,15 +44,15 @@ func (t *transcript) add(part []byte) { t.hash = gmcrypto.SM3(t.hash[:], part) }
 // shared key and both confirmations cover the carrier binding, the versions, and every byte sent before.
 func (t *transcript) identity(label string) []byte { return append([]byte(label), t.hash[:]...) }
 
-// exchange is the key agreement of GB/T 32918.3-2016 §6.1 with the optional
-// confirmation made mandatory. Used once, then destroyed.
+// exchange is the key agreement of GB/T 32918.3-2016 §6.1, with the optional confirmation made mandatory. It is used
+// once and then destroyed. Names follow the standard, in which A is the client and B the server.
 type exchange struct {
 	static    gmcrypto.Holder
 	ephemeral *ecdh.PrivateKey
 
-	key      [32]byte // K, klen = 256
-	confirmB [32]byte // SB = S1
-	confirmA [32]byte // SA = S2
+	key      [32]byte // the shared key K, of 256 bits
+	confirmB [32]byte // the server's key confirmation, SB = S1
+	confirmA [32]byte // the client's key confirmation, SA = S2
 }
 
 // newExchange generates the ephemeral key (steps A1 and B1) by rejection sampling from random, so that a test can
@@ -82,8 +82,8 @@ type party struct {
 	point    []byte // R, 64 bytes
 }
 
-// agree computes K, SA and SB. client and server are the two parties, peer the
-// one of them that is not us (steps A4–A9, B3–B9).
+// agree computes the shared key and both confirmations (steps A4–A9, B3–B9). peer is whichever of client and server is
+// the remote side.
 func (e *exchange) agree(client, server, peer party) error {
 	remote, err := ecdh.P256().NewPublicKey(append([]byte{4}, peer.point...))
 	if err != nil {

@@ -213,6 +213,7 @@ func (h *handshake) runServer() error {
 
 	localPoint := h.exchange.point()
 	chain := h.cfg.Chain
+	// Config.Verify may have chosen another chain to present to this peer.
 	if len(h.peer.Show) > 0 {
 		chain = h.peer.Show
 	}

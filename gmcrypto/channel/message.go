@@ -116,13 +116,15 @@ type confirm []byte
 
 func newConfirm(sa []byte) confirm {
 	m := append(newFrame(typeConfirm), sa...)
+	// Byte 7 is the low byte of the body length.
 	m[7] = confirmSize
 	return m
 }
 
 func (c confirm) value() []byte { return c[frameHeaderSize:] }
 
-// newRefusal is sent instead of the next message; the body is one byte, a Hint.
+// newRefusal builds the message that is sent instead of the next one to end the handshake. Its body is one byte, a
+// Hint.
 func newRefusal(h Hint) []byte {
 	m := append(newFrame(typeRefusal), byte(h))
 	m[7] = 1
