@@ -114,7 +114,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if chain[0].Role() == RoleEnrolling {
 		return t.verifyEnrolling(chain)
 	}
-	path, top, err := t.pathToAnchor(chain)
+	path, root, err := t.pathToAnchor(chain)
 	if err != nil {
 		if peer, ok := t.verifyFormer(chain, now); ok {
 			return peer, nil
@@ -122,7 +122,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 		return Peer{}, err
 	}
 	for i := 1; i < len(path); i++ {
-		if err := t.checkStep(path, i, top.replacedAt.IsZero()); err != nil {
+		if err := t.checkStep(path, i, root.replacedAt.IsZero()); err != nil {
 			return Peer{}, err
 		}
 	}
@@ -131,7 +131,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if err := checkTime(path, now); err != nil {
 		return peer, err
 	}
-	return peer, top.checkRotation(path, now)
+	return peer, root.checkRotation(path, now)
 }
 
 // verifyEnrolling checks the self-signature of an enrolment certificate, which proves possession of the key. The name
@@ -161,21 +161,21 @@ func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, erro
 		}
 	}
 	last := chain[len(chain)-1]
-	var top anchor
+	var issuer anchor
 	for _, a := range anchors {
 		// Among several certificates for one key, prefer the one that expires last.
 		if a.cert != nil && namesIssuer(last, a.cert) &&
-			(top.cert == nil || a.cert.NotAfter().After(top.cert.NotAfter())) {
-			top = a
+			(issuer.cert == nil || a.cert.NotAfter().After(issuer.cert.NotAfter())) {
+			issuer = a
 		}
 	}
 	switch {
-	case top.cert == nil:
-		return nil, top, newChainError(chain, len(chain)-1, ErrUntrusted)
+	case issuer.cert == nil:
+		return nil, issuer, newChainError(chain, len(chain)-1, ErrUntrusted)
 	case len(chain) == ChainMax:
-		return nil, top, newChainError(chain, len(chain)-1, ErrPathLength)
+		return nil, issuer, newChainError(chain, len(chain)-1, ErrPathLength)
 	}
-	return append(append([]*Certificate(nil), chain...), top.cert), top, nil
+	return append(append([]*Certificate(nil), chain...), issuer.cert), issuer, nil
 }
 
 // namesIssuer reports whether c names parent as its issuer. The profile binds key identifiers to keys, so a matching
@@ -189,10 +189,10 @@ func namesIssuer(c, parent *Certificate) bool {
 // other root can be that successor.
 func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
-	below := 0 // authorities below parent; an earlier root of the same site is not above it
+	authoritiesBelow := 0 // authorities below parent; an earlier root of the same site is not above it
 	for _, c := range path[:i] {
 		if c.Role() == RoleSite && c.Site() != parent.Site() {
-			below++
+			authoritiesBelow++
 		}
 	}
 	allowSuccessor = allowSuccessor && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
@@ -206,9 +206,9 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 	case child.Role() == RoleNode && parent.Site() != child.Site():
 		return newChainError(path, i-1,
 			fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
-	case below > parent.x.MaxPathLen:
+	case authoritiesBelow > parent.x.MaxPathLen:
 		return newChainError(path, i,
-			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
+			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, authoritiesBelow, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
 		return newChainError(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
 	}

@@ -24,12 +24,12 @@ func NewRoot(
 	key *gmcrypto.PrivateKey, site Site, name string, from time.Time, valid time.Duration,
 ) (*Certificate, error) {
 	sub := subject{role: RoleSite, site: site}
-	t, err := newTemplate(sub, name, key.Public(), from, valid)
+	template, err := newTemplate(sub, name, key.Public(), from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("make root %s: %w", sub, err)
 	}
-	t.MaxPathLen = pathLengthMax
-	return sign(t, t, key.Public(), key)
+	template.MaxPathLen = pathLengthMax
+	return sign(template, template, key.Public(), key)
 }
 
 // IssueSite makes the certificate of an authority strictly below the issuing
@@ -56,13 +56,13 @@ func IssueSite(
 	if caCert.x.MaxPathLen == 0 {
 		return nil, fmt.Errorf("issue %s: %w: %s allows none below", sub, ErrPathLength, caCert)
 	}
-	t, err := newTemplate(sub, name, pub, from, valid)
+	template, err := newTemplate(sub, name, pub, from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("issue %s: %w", sub, err)
 	}
-	t.MaxPathLen = caCert.x.MaxPathLen - 1
-	t.MaxPathLenZero = t.MaxPathLen == 0
-	return issue(t, caCert, pub, ca)
+	template.MaxPathLen = caCert.x.MaxPathLen - 1
+	template.MaxPathLenZero = template.MaxPathLen == 0
+	return issue(template, caCert, pub, ca)
 }
 
 // IssueNode makes the certificate of a node of the issuing authority's own site.
@@ -79,22 +79,22 @@ func IssueNode(
 		return nil, fmt.Errorf("issue node %q: %w", node, err)
 	}
 	sub := subject{role: RoleNode, site: caCert.Site(), node: node}
-	t, err := newTemplate(sub, "", pub, from, valid)
+	template, err := newTemplate(sub, "", pub, from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("issue %s: %w", sub, err)
 	}
-	return issue(t, caCert, pub, ca)
+	return issue(template, caCert, pub, ca)
 }
 
 // NewEnrolmentCertificate creates the self-signed certificate with which an enrolling peer proves possession of its
 // key. The site and node name in it are unproven claims.
 func NewEnrolmentCertificate(key *gmcrypto.PrivateKey, site Site, node string, from time.Time) (*Certificate, error) {
 	sub := subject{role: RoleEnrolling, site: site, node: node}
-	t, err := newTemplate(sub, "", key.Public(), from, enrolmentValidity)
+	template, err := newTemplate(sub, "", key.Public(), from, enrolmentValidity)
 	if err != nil {
 		return nil, fmt.Errorf("make %s: %w", sub, err)
 	}
-	return sign(t, t, key.Public(), key)
+	return sign(template, template, key.Public(), key)
 }
 
 func checkIssuer(ca *gmcrypto.PrivateKey, caCert *Certificate) error {
@@ -130,7 +130,7 @@ func newTemplate(
 	}
 	serial[0] = serial[0]&0x7f | 0x40 // positive, and of fixed length
 	from = from.UTC().Truncate(time.Second)
-	t := &x509.Certificate{
+	template := &x509.Certificate{
 		SerialNumber:          new(big.Int).SetBytes(serial),
 		Subject:               sub.name(display),
 		NotBefore:             from,
@@ -143,41 +143,41 @@ func newTemplate(
 		SignatureAlgorithm:    smx509.SM2WithSM3,
 	}
 	if sub.role == RoleSite {
-		t.IsCA, t.KeyUsage = true, usageSite
+		template.IsCA, template.KeyUsage = true, usageSite
 	}
-	return t, nil
+	return template, nil
 }
 
 func issue(
-	t *x509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey,
+	template *x509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey,
 ) (*Certificate, error) {
-	if end := caCert.NotAfter(); t.NotAfter.After(end) {
-		t.NotAfter = end
+	if end := caCert.NotAfter(); template.NotAfter.After(end) {
+		template.NotAfter = end
 	}
-	if !t.NotBefore.Before(t.NotAfter) {
-		return nil, fmt.Errorf("issue %s: %w: the authority ends at %s", t.URIs[0], ErrExpired,
+	if !template.NotBefore.Before(template.NotAfter) {
+		return nil, fmt.Errorf("issue %s: %w: the authority ends at %s", template.URIs[0], ErrExpired,
 			caCert.NotAfter().Format(time.RFC3339))
 	}
-	return sign(t, caCert.x.ToX509(), pub, ca)
+	return sign(template, caCert.x.ToX509(), pub, ca)
 }
 
 // sign creates the certificate, then parses and verifies it, so that a faulty signature is never released and every
 // issued certificate fits the profile.
-func sign(t, parent *x509.Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey) (*Certificate, error) {
-	der, err := smx509.CreateCertificate(rand.Reader, t, parent, pub.SM2(), ca.CertificateSigner())
+func sign(template, parent *x509.Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey) (*Certificate, error) {
+	der, err := smx509.CreateCertificate(rand.Reader, template, parent, pub.SM2(), ca.CertificateSigner())
 	if err != nil {
-		return nil, fmt.Errorf("sign %s: %w", t.URIs[0], err)
+		return nil, fmt.Errorf("sign %s: %w", template.URIs[0], err)
 	}
 	c, err := ParseDER(der)
 	if err != nil {
-		return nil, fmt.Errorf("sign %s: %w", t.URIs[0], err)
+		return nil, fmt.Errorf("sign %s: %w", template.URIs[0], err)
 	}
 	signer := (*smx509.Certificate)(parent)
-	if parent == t {
+	if parent == template {
 		signer = c.x
 	}
 	if err := signer.CheckSignature(smx509.SM2WithSM3, c.x.RawTBSCertificate, c.x.Signature); err != nil {
-		return nil, fmt.Errorf("sign %s: %w", t.URIs[0], ErrSignature)
+		return nil, fmt.Errorf("sign %s: %w", template.URIs[0], ErrSignature)
 	}
 	return c, nil
 }

@@ -27,16 +27,16 @@ func Succeed(
 	if err := checkIssuer(old, root); err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	t, err := newTemplate(root.subject, root.displayName, next, from, valid)
+	template, err := newTemplate(root.subject, root.displayName, next, from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	if !t.NotBefore.After(root.NotBefore()) { // two rotations in a day, or a clock set back: keep the roots in order
-		t.NotBefore = root.NotBefore().Add(time.Second)
+	if !template.NotBefore.After(root.NotBefore()) { // two rotations in a day, or a clock set back: keep the roots in order
+		template.NotBefore = root.NotBefore().Add(time.Second)
 	}
-	t.MaxPathLen = pathLengthMax
-	t.AuthorityKeyId = root.x.SubjectKeyId // issuer and subject share a name, so only the key ID distinguishes them
-	return sign(t, root.x.ToX509(), next, old)
+	template.MaxPathLen = pathLengthMax
+	template.AuthorityKeyId = root.x.SubjectKeyId // issuer and subject share a name, so only the key ID distinguishes them
+	return sign(template, root.x.ToX509(), next, old)
 }
 
 // CheckLine checks that roots are the successive roots of one tree, newest first, each signed by the next in the slice.
@@ -51,11 +51,11 @@ func CheckLine(roots []*Certificate) error {
 		if i == 0 {
 			continue
 		}
-		next := roots[i-1]
-		if !namesIssuer(next, c) || !next.NotBefore().After(c.NotBefore()) {
+		successor := roots[i-1]
+		if !namesIssuer(successor, c) || !successor.NotBefore().After(c.NotBefore()) {
 			return newChainError(roots, i-1, fmt.Errorf("%w: it does not follow the root before it", ErrSignature))
 		}
-		if err := next.checkSignedBy(c); err != nil {
+		if err := successor.checkSignedBy(c); err != nil {
 			return newChainError(roots, i-1, err)
 		}
 	}
