@@ -195,6 +195,7 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 			authoritiesBelow++
 		}
 	}
+	// A successor is a root of the top site that is signed by an earlier root of the same site.
 	allowSuccessor = allowSuccessor && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
 	switch {
 	case parent.Role() != RoleSite:

@@ -12,8 +12,9 @@ type Former struct {
 	Until time.Time      // when the site joined the current tree
 }
 
-// SetFormer makes t also accept a site's chain that leads to one of its former roots, for a time before it joined. A
-// node's chain is never accepted that way, so a former root opens no link.
+// SetFormer makes t also accept a site's chain that leads to one of its former roots, when it is verified for a time
+// before the site joined the current tree. This keeps the site's earlier signatures valid. A node's chain is never
+// accepted that way, so a former root cannot authenticate a connection.
 func (t *Trust) SetFormer(list []Former) {
 	formers := make([]formerTrust, len(list))
 	for i, f := range list {

@@ -39,7 +39,8 @@ func Succeed(
 	return sign(template, root.x.ToX509(), next, old)
 }
 
-// CheckLine checks that roots are the successive roots of one tree, newest first, each signed by the next in the slice.
+// CheckLine checks that roots form a line: the successive roots of one tree, newest first, each signed by the next in
+// the slice.
 func CheckLine(roots []*Certificate) error {
 	if len(roots) == 0 || len(roots) > LineMax {
 		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)

@@ -144,6 +144,7 @@ func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error)
 // (RFC 5280 §4.2.1.6). A name has at most 96 bytes, so lengths take one byte.
 func (s subject) alternativeName() []byte {
 	uri := s.String()
+	// 0x86 is the tag of uniformResourceIdentifier, and 0x30 that of a SEQUENCE.
 	name := append([]byte{0x86, byte(len(uri))}, uri...)
 	return append([]byte{0x30, byte(len(name))}, name...)
 }
