@@ -24,8 +24,8 @@ type Sealer interface {
 
 const (
 	magic           = "FSSF\x01"
-	nameBytes       = 16
-	headerBytes     = len(magic) + nameBytes
+	fileIDBytes     = 16
+	headerBytes     = len(magic) + fileIDBytes
 	chunkBytes      = 128 << 10
 	maxSealOverhead = 512 // bytes that encryption may add to a chunk
 	lastBit         = 1 << 31
@@ -38,8 +38,8 @@ type chunkAAD struct {
 	n       uint64
 }
 
-func newChunkAAD(name []byte, context string) chunkAAD {
-	return chunkAAD{prefix: append([]byte("fengsui sealed file v1"), name...), context: context}
+func newChunkAAD(fileID []byte, context string) chunkAAD {
+	return chunkAAD{prefix: append([]byte("fengsui sealed file v1"), fileID...), context: context}
 }
 
 func (a *chunkAAD) next(last bool) []byte {
@@ -65,14 +65,14 @@ type Writer struct {
 
 // NewWriter begins a file. Each chunk is one Write to w, so w can make it durable before the next.
 func NewWriter(w io.Writer, s Sealer, context string) (*Writer, error) {
-	name := make([]byte, nameBytes)
-	if _, err := rand.Read(name); err != nil {
+	fileID := make([]byte, fileIDBytes)
+	if _, err := rand.Read(fileID); err != nil {
 		return nil, fmt.Errorf("generating a sealed file ID: %w", err)
 	}
-	if _, err := w.Write(append([]byte(magic), name...)); err != nil {
+	if _, err := w.Write(append([]byte(magic), fileID...)); err != nil {
 		return nil, fmt.Errorf("beginning a sealed file: %w", err)
 	}
-	return &Writer{w: w, sealer: s, aad: newChunkAAD(name, context)}, nil
+	return &Writer{w: w, sealer: s, aad: newChunkAAD(fileID, context)}, nil
 }
 
 // Write implements io.Writer.
