@@ -2,9 +2,9 @@
 // read before it is complete. After a power failure at most the last chunk is missing, and the reader reports the
 // truncation.
 //
-//	file  = "FSSF" ‖ u8 1 ‖ name 16, random ‖ chunk …
+//	file  = "FSSF" ‖ u8 1 ‖ file ID (16 random bytes) ‖ chunk …
 //	chunk = u32 length, its highest bit set in the last chunk ‖ seal(at most 128 KiB)
-//	        associated data: "fengsui sealed file v1" ‖ name ‖ u64 number ‖ u8 last ‖ context
+//	        associated data: "fengsui sealed file v1" ‖ file ID ‖ u64 number ‖ u8 last ‖ context
 //
 // Chunks cannot be modified, dropped, reordered or moved to another file undetected, and a truncated file is
 // distinguishable from a complete one. The context identifies the file's purpose; decryption fails with any other

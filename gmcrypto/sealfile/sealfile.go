@@ -112,6 +112,7 @@ func (w *Writer) Close() error {
 }
 
 func (w *Writer) flush(last bool) {
+	// The first four bytes are reserved for the length.
 	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.aad.next(last))
 	length := uint32(len(w.out) - 4)
 	if last {
