@@ -35,6 +35,8 @@ func (b *Batch) Add(pieces ...[]byte) {
 		b.padded = append(b.padded, p...)
 	}
 	end := len(b.padded)
+	// SM3 padding is the byte 0x80, zeros, and the 8-byte length in bits. The zeros bring the total to a multiple of
+	// blockBytes.
 	b.padded = append(append(b.padded, 0x80), zeros[:-(end-start+9)&(blockBytes-1)]...)
 	b.padded = binary.BigEndian.AppendUint64(b.padded, uint64(end-start)*8)
 	b.messages = append(b.messages, message{start, end, len(b.padded)})
@@ -56,7 +58,7 @@ func (b *Batch) Sums(dst [][32]byte) [][32]byte {
 	return dst
 }
 
-// vectorWorks is the self-test of the vector code.
+// vectorWorks reports whether the vector code is available and passes a self-test, which runs once.
 var vectorWorks = sync.OnceValue(func() bool {
 	if !hasVector {
 		return false
@@ -129,6 +131,7 @@ func (b *Batch) sumVector(sums [][32]byte) {
 		}
 		compress(&state, &words, &roundConstants)
 		for l := range lanes {
+			// After a message's last block, the state is its digest.
 			if len(rest[l]) == blockBytes {
 				sum := &sums[index[l]]
 				for i := range state {
