@@ -179,9 +179,9 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 
 func (c *Conn) queue(kind recordType, content []byte) {
 	for piece := range slices.Chunk(content, plainMax) {
-		body := len(c.out.pending) + headerSize
+		bodyStart := len(c.out.pending) + headerSize
 		c.out.pending = c.out.protection.seal(appendHeader(c.out.pending, kind, 0), c.out.seq, kind, piece)
-		binary.BigEndian.PutUint16(c.out.pending[body-2:], uint16(len(c.out.pending)-body))
+		binary.BigEndian.PutUint16(c.out.pending[bodyStart-2:], uint16(len(c.out.pending)-bodyStart))
 		c.out.seq++
 	}
 }

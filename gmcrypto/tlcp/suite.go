@@ -54,18 +54,18 @@ type protection interface {
 // protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
 	block := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
-	pair := func(n int) [2][]byte {
+	takePair := func(n int) [2][]byte {
 		both := [2][]byte{block[:n], block[n : 2*n]}
 		block = block[2*n:]
 		return both
 	}
 	var macKeys, keys, salts [2][]byte
 	if s == SuiteCBC {
-		macKeys = pair(sm3.Size)
-		keys = pair(keySize)
+		macKeys = takePair(sm3.Size)
+		keys = takePair(keySize)
 	} else {
-		keys = pair(keySize)
-		salts = pair(saltSize)
+		keys = takePair(keySize)
+		salts = takePair(saltSize)
 	}
 	var both [2]protection
 	for i := range both {
