@@ -58,6 +58,7 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 		offer = append(offer, uint16Bytes(uint16(s))...)
 	}
 	h.clientRandom = helloRandom()
+	// The empty vector is the session ID.
 	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, vector(1, nil), vector(2, offer),
 		vector(1, []byte{noCompression}))
 	if err := h.flush(); err != nil {
@@ -123,6 +124,8 @@ func (h *handshake) receiveHelloDone() (certRequested bool, err error) {
 	return certRequested, err
 }
 
+// sendSecret queues the encrypted premaster secret. If a certificate was requested, it also queues the client's chain,
+// which may be empty, and for a non-empty chain the proof that the client holds the key.
 func (h *handshake) sendSecret(encrypted []byte, certRequested bool, own *Credential) error {
 	var chain []*Certificate
 	if certRequested {

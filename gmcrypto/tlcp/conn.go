@@ -177,6 +177,7 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 	return n, nil
 }
 
+// queue encrypts content into records for the next flush. Each header's length is filled in after the body is sealed.
 func (c *Conn) queue(kind recordType, content []byte) {
 	for piece := range slices.Chunk(content, plainMax) {
 		bodyStart := len(c.out.pending) + headerSize

@@ -145,6 +145,7 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 	}
 	var extensions []byte
 	if hello.asksRenegotiation {
+		// Answer with an empty renegotiation_info extension.
 		extensions = vector(2, slices.Concat(uint16Bytes(extensionRenegotiation), vector(2, vector(1, nil))))
 	}
 	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, vector(1, nil), uint16Bytes(uint16(h.suite)),
@@ -195,7 +196,8 @@ func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []b
 	}
 	secret, err = own.Encryption.Key.Decrypt(encrypted)
 	if err != nil || len(secret) != secretSize || !bytes.HasPrefix(secret, uint16Bytes(version)) {
-		// fails at Finished like any wrong secret: the client learns nothing about the decryption
+		// Continue with a random secret. The handshake then fails at Finished, as with any wrong secret, so the client
+		// learns nothing about the decryption.
 		secret = randomBytes(secretSize)
 	}
 	return secret, nil

@@ -100,7 +100,7 @@ func (unprotected) seal(dst []byte, _ uint64, _ recordType, plain []byte) []byte
 
 func (unprotected) open(_ uint64, _ recordType, body []byte) ([]byte, bool) { return body, true }
 
-// gcm is explicit nonce ‖ ciphertext ‖ tag.
+// gcm protects records with SM4-GCM. A record's body is explicit nonce ‖ ciphertext ‖ tag.
 type gcm struct {
 	aead cipher.AEAD
 	salt []byte
@@ -123,7 +123,8 @@ func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	return plain, err == nil
 }
 
-// cbc is IV ‖ SM4-CBC(content ‖ MAC ‖ padding ‖ length of the padding).
+// cbc protects records with SM4-CBC and HMAC-SM3. A record's body is IV ‖ SM4-CBC(content ‖ MAC ‖ padding ‖ length of
+// the padding).
 type cbc struct {
 	block cipher.Block
 	mac   hash.Hash
