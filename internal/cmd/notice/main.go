@@ -17,7 +17,7 @@ import (
 	"strings"
 )
 
-// origins is the part of NOTICE that no graph knows: data, fonts and test files.
+// origins is the part of NOTICE that cannot be derived from a dependency graph: data, fonts and test files.
 //
 //go:embed origins.txt
 var origins string
