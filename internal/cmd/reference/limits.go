@@ -64,7 +64,7 @@ func limitsTextFor(code string) limitsText {
 }
 
 func limitsPage(l language) string {
-	w := limitsTextFor(l.code)
+	text := limitsTextFor(l.code)
 	localize := func(t limits.Text) string {
 		if l.code == "zh" {
 			return t.ZH
@@ -83,10 +83,10 @@ func limitsPage(l language) string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(w.page)
+	b.WriteString(text.page)
 	table := func(head string, list []limits.Limit, withKey, withMetric bool) {
-		row := func(what, key, value, metric, lost string) int {
-			cells := []string{what}
+		row := func(subject, key, value, metric, atLimit string) int {
+			cells := []string{subject}
 			if withKey {
 				cells = append(cells, key)
 			}
@@ -94,35 +94,35 @@ func limitsPage(l language) string {
 			if withMetric {
 				cells = append(cells, metric)
 			}
-			b.WriteString("| " + strings.Join(append(cells, lost), " | ") + " |\n")
+			b.WriteString("| " + strings.Join(append(cells, atLimit), " | ") + " |\n")
 			return len(cells) + 1
 		}
 		b.WriteString("\n" + head + "\n")
-		columns := row(w.subjectHeading, w.key, w.value, w.metric, w.atLimitHeading)
+		columns := row(text.subjectHeading, text.key, text.value, text.metric, text.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
 		for _, limit := range list {
-			what := localize(limit.What)
+			subject := localize(limit.What)
 			value := localize(limit.Default)
 			if len(limit.Files) > 0 {
-				what += w.colon + inlineCode(strings.Join(limit.Files, "`"+w.comma+"`"))
+				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
 			if limit.VolumeDivisor > 0 {
-				value = fmt.Sprintf(w.byVolume, limit.VolumeDivisor,
+				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
 			} else if limit.Max > 0 && !limit.Constant {
-				value = fmt.Sprintf(w.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
+				value = fmt.Sprintf(text.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
 					formatAmount(limit, limit.Value))
 			} else if value == "" {
 				value = formatAmount(limit, limit.Value)
 			}
-			row(what, inlineCode(limit.Key), value, inlineCode(limit.Metric), localize(limit.Lost))
+			row(subject, inlineCode(limit.Key), value, inlineCode(limit.Metric), localize(limit.Lost))
 		}
 	}
 	settable := limits.Settable()
-	table(w.settable, settable[:], true, false)
-	table(w.keyed, keyed, true, true)
-	table(w.fixed, fixed, false, true)
-	table(w.shared, shared, false, true)
+	table(text.settable, settable[:], true, false)
+	table(text.keyed, keyed, true, true)
+	table(text.fixed, fixed, false, true)
+	table(text.shared, shared, false, true)
 	return b.String()
 }
 

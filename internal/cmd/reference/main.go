@@ -72,10 +72,10 @@ func commandsPage(ctx context.Context, l language) string {
 	for _, task := range tasks {
 		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", task.Title)
 		fmt.Fprintf(&body, "\n## %s\n", task.Title)
-		for _, word := range task.Sections {
-			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", word.Title,
-				strings.ReplaceAll(word.Sections[0].Title, " ", "-"), word.Summary)
-			for _, c := range word.Sections {
+		for _, group := range task.Sections {
+			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title,
+				strings.ReplaceAll(group.Sections[0].Title, " ", "-"), group.Summary)
+			for _, c := range group.Sections {
 				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
 			}
 		}
