@@ -8,7 +8,9 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitsText holds the text of the limits page in one language. Each table has a title and an introduction.
+// limitsText holds the text of the limits page in one language. page introduces the page. settable, keyed, fixed and
+// shared are the title and introduction of its four tables: limits with common metrics, other configurable limits,
+// fixed limits, and limits of replicated state.
 type limitsText struct {
 	page, settable, keyed, fixed, shared               string
 	subjectHeading, value, key, metric, atLimitHeading string

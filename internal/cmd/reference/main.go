@@ -101,6 +101,7 @@ func configurationPage(l language) string {
 			end = starts[i+1][0]
 		}
 		fmt.Fprintf(&b, "\n## %s\n%s", key, fencedBlock("yaml", l.example[m[0]:end]))
+		// The table header is written only before the section's first environment variable.
 		head := "\n" + l.variablesHead + "\n|---|---|\n"
 		for _, k := range config.Keys() {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
