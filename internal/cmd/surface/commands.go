@@ -161,14 +161,14 @@ func callee(e ast.Expr) *ast.Ident {
 
 // followCall follows one use of a function. args is empty if the function is referenced but not called.
 func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
-	name := fn.FullName()
+	callKey := fn.FullName()
 	if len(args) > 0 &&
 		slices.Contains([]string{
 			"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent",
-		}, name) {
+		}, callKey) {
 		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
-	if strings.HasPrefix(name, "(*flag.FlagSet).") && len(args) >= 3 {
+	if strings.HasPrefix(callKey, "(*flag.FlagSet).") && len(args) >= 3 {
 		if flag := cmp.Or(w.constString(args[0]),
 			w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
 			w.flags = append(w.flags, "--"+flag)
@@ -176,9 +176,9 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 			w.flags = append(w.flags, "--"+flag+" VALUE")
 		}
 	}
-	decl := w.functions[name]
-	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" ||
-		strings.HasSuffix(name, "command.CommonFlags") ||
+	decl := w.functions[callKey]
+	if results := fn.Signature().Results(); decl == nil || callKey == "fengsui/node/cli.allCommands" ||
+		strings.HasSuffix(callKey, "command.CommonFlags") ||
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
 		return // help lists the other commands but does not run them
 	}
@@ -187,16 +187,16 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	for i := range signature.TypeParams().Len() {
 		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
 		inner[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
-		name += " " + t.String()
+		callKey += " " + t.String()
 	}
 	for i := range min(len(args), signature.Params().Len()) {
 		if p := signature.Params().At(i); types.Identical(p.Type(), types.Universe.Lookup("any").Type()) {
 			inner[p] = w.valueOf(args[i], sc)
-			name += fmt.Sprint(" ", inner[p])
+			callKey += fmt.Sprint(" ", inner[p])
 		}
 	}
-	if !w.seen[name] {
-		w.seen[name] = true
+	if !w.seen[callKey] {
+		w.seen[callKey] = true
 		w.visit(decl.Body, inner)
 	}
 }
