@@ -38,7 +38,7 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 				}
 			}
 			if len(c.Flags) == 0 {
-				// see command.CommonFlags
+				// These flags are added by command.CommonFlags, which the walker does not follow.
 				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") {
 					commands.add(name, f)
 				}
@@ -48,8 +48,9 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 	return commands, printed, nil
 }
 
-// findCommand returns the syntax node of a command: the literal or call that creates its entry in the command table and
-// contains its name. If the name is computed, it returns the function that runs the command.
+// findCommand returns the syntax node from which to analyse a command. It prefers the Run field of a literal with the
+// command's name. Next comes a constructor call whose first argument is the name, or is the verb if the constructor is
+// named after the command's group. If the name is computed, it returns the function at the command's recorded line.
 func (s *source) findCommand(c cli.Description) ast.Node {
 	var constructor, runner ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
@@ -131,6 +132,8 @@ func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	return v
 }
 
+// visit follows every function that code uses. A call is visited before its callee's identifier, so the arguments are
+// known by then.
 func (w *callWalker) visit(code ast.Node, sc scope) {
 	arguments := map[*ast.Ident][]ast.Expr{}
 	for n := range ast.Preorder(code) {
@@ -168,6 +171,7 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 		}, callKey) {
 		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
+	// Record a flag definition. Its name is the first argument, or the second for methods such as BoolVar.
 	if strings.HasPrefix(callKey, "(*flag.FlagSet).") && len(args) >= 3 {
 		if flag := cmp.Or(w.constString(args[0]),
 			w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
@@ -180,8 +184,10 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	if results := fn.Signature().Results(); decl == nil || callKey == "fengsui/node/cli.allCommands" ||
 		strings.HasSuffix(callKey, "command.CommonFlags") ||
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
-		return // help lists the other commands but does not run them
+		return // Stop at functions without source here, at the common flags, and at references to other commands, which help lists but does not run.
 	}
+	// Bind the callee's type parameters and its parameters of type any. They become part of callKey, so that the callee
+	// is visited once for each distinct binding.
 	inner := scope{}
 	signature := w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {

@@ -16,7 +16,9 @@ func (f facts) add(words ...string) { f[strings.Join(words, " ")] = true }
 const listHeader = "# Written by make generate. Lines are added, and not removed once they are in a release: see CONTRIBUTING.md.\n"
 
 // extend returns the new content of a list from the current facts, or an error that names each incompatibility with the
-// old list.
+// old list. The line "takes X" marks an operation or schema X as input from callers, and "requires X F" makes its field
+// or parameter F mandatory. It is incompatible to remove a line, except for a requirement, or to add a requirement to
+// an existing input.
 func (f facts) extend(list string) (string, error) {
 	old := facts{}
 	for _, line := range contentLines(list) {

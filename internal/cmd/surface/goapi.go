@@ -36,6 +36,7 @@ func compareReleases() error {
 			return err
 		}
 		changes := incompatibleChanges(release, released, current)
+		// A known entry matches a change exactly or, if it ends in a colon, as a prefix.
 		unlisted := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
 			return slices.ContainsFunc(contentLines(string(known)), func(k string) bool {
 				return change == k || strings.HasSuffix(k, ":") && strings.HasPrefix(change, k)

@@ -10,6 +10,8 @@ import (
 	"strings"
 )
 
+// appliesCommands matches a file that implements a replicated table, which is one with an Apply method on a ledger
+// transaction.
 var appliesCommands = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
 
 // refusalFacts lists the messages in the source files of replicated tables. Every node writes the text of a rejected
@@ -35,7 +37,8 @@ func refusalFacts(tree fs.FS) (facts, error) {
 		}
 		for n := range ast.Preorder(file) {
 			if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-				// the parser has checked the literal
+				// The parser has checked the literal, so Unquote cannot fail. A string of three or more words counts as
+				// a message.
 				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 {
 					f.add("says", strconv.Quote(words))
 				}

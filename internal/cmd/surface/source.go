@@ -82,6 +82,7 @@ func loadSource() (*source, error) {
 		return nil, err
 	}
 	for _, p := range all {
+		// Commands are defined and printed in packages whose names end in "mod" or "text", and in the CLI packages.
 		hasCommands := strings.HasSuffix(p.ImportPath, "mod") || strings.HasSuffix(p.ImportPath, "text") ||
 			strings.HasPrefix(p.ImportPath, "fengsui/node/cli") ||
 			p.ImportPath == "fengsui/node/module/command" || slices.Contains(printerPackages, p.ImportPath)
