@@ -137,12 +137,12 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 	for line := range strings.Lines(string(skipped)) {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		t := testID{pkg, name}
-		e := allowed.find(t)
-		if e != nil && e.runBy != withoutRace {
+		allowance := allowed.find(t)
+		if allowance != nil && allowance.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue
 		}
-		race := r.race && e == nil
+		race := r.race && allowance == nil
 		byRace[race] = append(byRace[race], t)
 		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // until its result arrives
 	}

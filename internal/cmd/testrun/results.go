@@ -44,9 +44,9 @@ func (r *results) runAndCollect(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	failed := len(r.withAction("fail"))
+	failedBefore := len(r.withAction("fail"))
 	readErr := r.read(events)
-	if err := cmd.Wait(); err != nil && len(r.withAction("fail")) == failed {
+	if err := cmd.Wait(); err != nil && len(r.withAction("fail")) == failedBefore {
 		return fmt.Errorf("go test: %w", err)
 	}
 	return readErr
@@ -141,14 +141,14 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	skipped := 0
 	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
-		e := allowed.find(t)
-		if strict && (e == nil || e.runBy == withoutRace) {
+		allowance := allowed.find(t)
+		if strict && (allowance == nil || allowance.runBy == withoutRace) {
 			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
 				t, reason, allowedSkipsFile))
 			continue
 		}
-		if e != nil {
-			reason = e.reason + " (" + e.runBy + ")"
+		if allowance != nil {
+			reason = allowance.reason + " (" + allowance.runBy + ")"
 		}
 		reasons[reason] = append(reasons[reason], t)
 		skipped++
