@@ -128,6 +128,8 @@ func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 	return nil
 }
 
+// runSkipped runs the tests that the last run skipped, except those that are allowed to skip. Tests that skip only
+// under the race detector are run without it.
 func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 	skipped, err := os.ReadFile(skippedFile)
 	if err != nil {
@@ -144,7 +146,7 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 		}
 		race := r.race && allowance == nil
 		byRace[race] = append(byRace[race], t)
-		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // until its result arrives
+		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // replaced when the test's result arrives
 	}
 	for _, r.race = range []bool{true, false} {
 		packages, pattern := selectTests(byRace[r.race])

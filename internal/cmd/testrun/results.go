@@ -46,6 +46,7 @@ func (r *results) runAndCollect(cmd *exec.Cmd) error {
 	}
 	failedBefore := len(r.withAction("fail"))
 	readErr := r.read(events)
+	// A non-zero exit status is an error only if no new test failure explains it.
 	if err := cmd.Wait(); err != nil && len(r.withAction("fail")) == failedBefore {
 		return fmt.Errorf("go test: %w", err)
 	}
