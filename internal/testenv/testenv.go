@@ -42,7 +42,7 @@ func Programs(t testing.TB, names ...string) {
 	}
 }
 
-// Go prepares a run of the go command with the flags of the shipped program, so that it finds its packages compiled.
+// Go prepares a run of the go command with the flags of the shipped program, so that it reuses the build cache.
 func Go(t testing.TB, verb string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "go", append([]string{verb, "-trimpath"}, args...)...)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
