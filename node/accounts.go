@@ -34,16 +34,16 @@ func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 		name+" at "+n.Config.Node)
 }
 
-func ownCertificates(c config.Console) ca.Own {
+func ownCertificates(console config.Console) ca.Own {
 	return ca.Own{
-		Certificate:           c.Certificate,
-		Key:                   c.Key,
-		SigningCertificate:    c.TLCP.SigningCertificate,
-		SigningKey:            c.TLCP.SigningKey,
-		EncryptionCertificate: c.TLCP.EncryptionCertificate,
-		EncryptionKey:         c.TLCP.EncryptionKey,
+		Certificate:           console.Certificate,
+		Key:                   console.Key,
+		SigningCertificate:    console.TLCP.SigningCertificate,
+		SigningKey:            console.TLCP.SigningKey,
+		EncryptionCertificate: console.TLCP.EncryptionCertificate,
+		EncryptionKey:         console.TLCP.EncryptionKey,
 		Passphrase: func() ([]byte, error) {
-			return config.ReadSecret("console.passphrase_file", c.PassphraseFile)
+			return config.ReadSecret("console.passphrase_file", console.PassphraseFile)
 		},
 	}
 }
@@ -123,12 +123,12 @@ func (n *Node) openAccounts(*module.Host) error {
 
 // WithUser returns a context whose proposals are audited under the name of the session's user.
 func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
-	now := *s
+	session := *s
 	// the address of this call, not the one where the session began
 	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() {
-		now.From = c.From.String()
+		session.From = c.From.String()
 	}
-	return n.Recorder.WithUserActor(ctx, &now)
+	return n.Recorder.WithUserActor(ctx, &session)
 }
 
 func (n *Node) approvalService() *approval.Service {

@@ -66,27 +66,27 @@ type bench struct {
 
 // BenchLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
 // real write path of the ledger.
-func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerResults, error) {
-	m := &bench{LedgerBenchmark: b, ctx: ctx}
-	m.out.Records = b.Records
+func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, error) {
+	be := &bench{LedgerBenchmark: cfg, ctx: ctx}
+	be.out.Records = cfg.Records
 	for _, step := range []struct {
 		name string
 		do   func() error
 	}{
-		{"letting the sensor make alerts", m.makeTemplates},
-		{"filling the ledger", m.withPeakMemory(m.fillLedger)},
-		{"waiting until closed runs are segments", m.withPeakMemory(m.waitForSegments)},
-		{"measuring commits, quiet and while runs are sealed", m.withPeakMemory(m.measureCommits)},
-		{"measuring the state", m.measureState},
-		{"restarting", m.measureRestart},
-		{"adding a node", m.measureJoin},
+		{"letting the sensor make alerts", be.makeTemplates},
+		{"filling the ledger", be.withPeakMemory(be.fillLedger)},
+		{"waiting until closed runs are segments", be.withPeakMemory(be.waitForSegments)},
+		{"measuring commits, quiet and while runs are sealed", be.withPeakMemory(be.measureCommits)},
+		{"measuring the state", be.measureState},
+		{"restarting", be.measureRestart},
+		{"adding a node", be.measureJoin},
 	} {
-		b.Progress(step.name)
+		cfg.Progress(step.name)
 		if err := step.do(); err != nil {
-			return nil, errors.Join(fmt.Errorf("%s: %w", step.name, err), m.stop())
+			return nil, errors.Join(fmt.Errorf("%s: %w", step.name, err), be.stop())
 		}
 	}
-	return &m.out, m.stop()
+	return &be.out, be.stop()
 }
 
 // withPeakMemory wraps a step so that it counts towards the peak memory use.
@@ -204,7 +204,7 @@ func (be *bench) makeTemplates() (err error) {
 
 // producer generates batches as a busy node does.
 type producer struct {
-	m       *bench
+	bench   *bench
 	random  *rand.Rand
 	process journal.Process
 	ids     *journal.IDs
@@ -217,24 +217,24 @@ func (be *bench) newProducer(seed uint64) *producer {
 }
 
 // record returns a variation of a template alert, with a different time, hosts, ports and flow.
-func (p *producer) record(t *journal.Record) (journal.Record, error) {
-	what, errWhat := alertcodec.DecodeAlert(t.Type, t.Parts[0].Data)
-	who, errWho := alertcodec.DecodeAlert(t.Type, t.Parts[1].Data)
-	if err := errors.Join(errWhat, errWho); err != nil {
+func (p *producer) record(template *journal.Record) (journal.Record, error) {
+	details, errDetails := alertcodec.DecodeAlert(template.Type, template.Parts[0].Data)
+	parties, errParties := alertcodec.DecodeAlert(template.Type, template.Parts[1].Data)
+	if err := errors.Join(errDetails, errParties); err != nil {
 		return journal.Record{}, err
 	}
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
-	what.Id, what.Detected, what.Timestamp, what.First, what.Last = id[:], now, now-int64(p.random.IntN(1e9)), 0, 0
-	who.FlowId, who.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
-	who.SrcIp, who.DestIp = []byte{
+	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now, now-int64(p.random.IntN(1e9)), 0, 0
+	parties.FlowId, parties.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
+	parties.SrcIp, parties.DestIp = []byte{
 		10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256)),
 	}, []byte{198, 51, 100, byte(p.random.IntN(256))}
-	r := journal.Record{ID: id, At: what.Timestamp, Level: t.Level, Type: t.Type}
+	r := journal.Record{ID: id, At: details.Timestamp, Level: template.Level, Type: template.Type}
 	for _, part := range []struct {
 		tag   journal.Tag
 		alert *wire.Alert
-	}{{journal.What, what}, {journal.Who, who}} {
+	}{{journal.What, details}, {journal.Who, parties}} {
 		b, err := alertcodec.EncodeAlert(part.alert)
 		if err != nil {
 			return r, err
@@ -248,13 +248,13 @@ func (p *producer) record(t *journal.Record) (journal.Record, error) {
 func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 	list := make([]journal.Record, 0, size)
 	for len(list) < size {
-		r, err := p.record(&p.m.templates[p.random.IntN(len(p.m.templates))])
+		r, err := p.record(&p.bench.templates[p.random.IntN(len(p.bench.templates))])
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, r)
 	}
-	n := p.m.n
+	n := p.bench.n
 	b, err := n.Codec.Form(list)
 	if err != nil {
 		return nil, err
@@ -353,9 +353,9 @@ func (be *bench) waitForSegments() error {
 // being archived.
 func (be *bench) measureCommits() error {
 	p := be.newProducer(1 << 40)
-	probe := func(while func(i int) bool) (p99 float64, err error) {
-		var took []float64
-		for i := 0; while(i); i++ {
+	probe := func(more func(i int) bool) (p99 float64, err error) {
+		var latenciesMs []float64
+		for i := 0; more(i); i++ {
 			b, err := p.batch(wire.ClassAlarm, 1)
 			if err != nil {
 				return 0, err
@@ -364,17 +364,17 @@ func (be *bench) measureCommits() error {
 			if _, err := be.n.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
 				return 0, err
 			}
-			took = append(took, float64(time.Since(start).Microseconds())/1000)
+			latenciesMs = append(latenciesMs, float64(time.Since(start).Microseconds())/1000)
 			select {
 			case <-be.ctx.Done():
 				return 0, context.Cause(be.ctx)
 			case <-time.After(2 * time.Millisecond):
 			}
 		}
-		slices.Sort(took)
-		return took[len(took)*99/100], nil
+		slices.Sort(latenciesMs)
+		return latenciesMs[len(latenciesMs)*99/100], nil
 	}
-	var quiet, sealing []float64
+	var quiet, archiving []float64
 	for round := range 3 { // alternate, so that other load on the machine affects both
 		q, err := probe(func(i int) bool { return i < 400 })
 		if err != nil {
@@ -388,12 +388,12 @@ func (be *bench) measureCommits() error {
 			return err
 		}
 		quiet = append(quiet, q)
-		sealing = append(sealing, s)
+		archiving = append(archiving, s)
 	}
 	slices.Sort(quiet)
-	slices.Sort(sealing)
+	slices.Sort(archiving)
 	be.out.QuietP99 = quiet[len(quiet)/2]
-	be.out.SealingP99 = sealing[len(sealing)/2]
+	be.out.SealingP99 = archiving[len(archiving)/2]
 	return nil
 }
 
@@ -510,12 +510,12 @@ func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
 // NewGenerator returns a function that makes the next alert record for a node.
 func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
 	s.bench.n = n
-	maker := s.bench.newProducer(seed)
+	p := s.bench.newProducer(seed)
 	templates := s.bench.templates
 	next := 0
 	return func() (journal.Record, error) {
 		template := &templates[next%len(templates)]
 		next++
-		return maker.record(template)
+		return p.record(template)
 	}
 }

@@ -22,8 +22,8 @@ type status struct{ *Node }
 
 // Status returns the node's status.
 func (s status) Status(ctx context.Context) (api.Status, error) {
-	c := s.Cred.Certificate()
-	in := s.Intake.Stats()
+	cert := s.Cred.Certificate()
+	intake := s.Intake.Stats()
 	out := api.Status{
 		Version:   s.Version,
 		Site:      s.Site.String(),
@@ -40,16 +40,16 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 		Inputs:    s.collector.InputsStatus(),
 		Detection: s.detection.Status(),
 		Pipeline: api.PipelineStatus{
-			Queued:     in.Queued,
-			Spooled:    in.Spooled + s.storage.OldSpool.Waiting(),
-			MemoryOnly: in.Unspooled,
-			Committed:  in.Committed,
-			Shed:       in.Shed,
+			Queued:     intake.Queued,
+			Spooled:    intake.Spooled + s.storage.OldSpool.Waiting(),
+			MemoryOnly: intake.Unspooled,
+			Committed:  intake.Committed,
+			Shed:       intake.Shed,
 		},
 		Certificate: api.Certificate{
-			Fingerprint: c.Fingerprint().String(),
-			NotBefore:   c.NotBefore(),
-			NotAfter:    c.NotAfter(),
+			Fingerprint: cert.Fingerprint().String(),
+			NotBefore:   cert.NotBefore(),
+			NotAfter:    cert.NotAfter(),
 			RenewAt:     s.Cred.RenewAt(),
 		},
 		Roots: tree.RootsStatus(s.Cred.Roots()),
@@ -72,7 +72,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
-	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), in); reason != "" {
+	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), intake); reason != "" {
 		out.State = "read-only"
 		out.ReadOnly = reason
 	}
@@ -90,15 +90,15 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 
 // Health runs all health checks.
 func (s status) Health(ctx context.Context) (api.Health, error) {
-	words := map[telemetry.State]string{
+	stateNames := map[telemetry.State]string{
 		telemetry.OK:       "ok",
 		telemetry.Degraded: "degraded",
 		telemetry.Failing:  "failing",
 	}
 	r := s.Host.Health.Report(ctx)
-	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}, BlindSpots: s.doctor.BlindSpots(ctx)}
+	out := api.Health{Status: stateNames[r.State], Checks: []api.HealthCheck{}, BlindSpots: s.doctor.BlindSpots(ctx)}
 	for _, f := range r.Findings {
-		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: words[f.State], Detail: f.Detail})
+		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: stateNames[f.State], Detail: f.Detail})
 	}
 	return out, nil
 }
@@ -117,14 +117,14 @@ func (n *Node) restarts() (list []api.Restart) {
 }
 
 func (n *Node) checkParts(context.Context) (telemetry.State, string) {
-	var words []string
+	var panics []string
 	for _, p := range n.restarts() {
-		words = append(words, fmt.Sprintf("%s %d times (%s)", p.Part, p.Times, p.Reason))
+		panics = append(panics, fmt.Sprintf("%s %d times (%s)", p.Part, p.Times, p.Reason))
 	}
-	if len(words) == 0 {
+	if len(panics) == 0 {
 		return telemetry.OK, ""
 	}
-	return telemetry.Degraded, "panicked and went on: " + strings.Join(words, ", ") + ": report it with this node's log"
+	return telemetry.Degraded, "panicked and went on: " + strings.Join(panics, ", ") + ": report it with this node's log"
 }
 
 // Thresholds of the disk health check.

@@ -63,10 +63,10 @@ func (r *RecoveryResult) recoveryCommands(
 // noteTreePosition adds to the result the consequences of the restored site's position in the tree: its parent,
 // children and other nodes.
 func (r *RecoveryResult) noteTreePosition(
-	f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer,
+	f *fsm.FSM, cfg *config.Config, source *backup.Copy, sealer *gmcrypto.Sealer,
 ) error {
-	known := nodefiles.Addresses(copied, sealer)
-	place := nodefiles.TreePosition{Address: cmp.Or(known["advertise"], known["listen"])}
+	addresses := nodefiles.Addresses(source, sealer)
+	position := nodefiles.TreePosition{Address: cmp.Or(addresses["advertise"], addresses["listen"])}
 	err := f.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
 		parent, errParent := register.ParentOf(b)
@@ -74,16 +74,16 @@ func (r *RecoveryResult) noteTreePosition(
 		sites, errSites := register.Members(b, wire.PurposeSite)
 		for _, m := range append(nodes, sites...) {
 			if m.State == wire.EnrolApproved && m.Purpose == wire.PurposeSite {
-				place.Children = append(place.Children, m.Site)
-			} else if m.State == wire.EnrolApproved && m.Node != copied.Node {
-				place.Others = append(place.Others, m.Node)
+				position.Children = append(position.Children, m.Site)
+			} else if m.State == wire.EnrolApproved && m.Node != source.Node {
+				position.Others = append(position.Others, m.Node)
 			}
 		}
-		place.Parent = parent.GetSite()
+		position.Parent = parent.GetSite()
 		return errors.Join(errParent, errNodes, errSites)
 	})
-	r.Parent = place.Parent
-	r.AddMissingSinceBackup(place, cfg)
+	r.Parent = position.Parent
+	r.AddMissingSinceBackup(position, cfg)
 	return err
 }
 
