@@ -104,6 +104,8 @@ func (n *Node) openAccounts(*module.Host) error {
 	if err := n.CA.Check(); err != nil {
 		return err
 	}
+	// Services start in ascending Order and stop in reverse. Why gives the reason for a service's Order, and Budget
+	// limits the time that it may take to stop.
 	n.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "audit", Order: 390, Budget: 4 * time.Second, Run: n.Recorder.Run, Restart: true,

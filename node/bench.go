@@ -36,21 +36,25 @@ type LedgerBenchmark struct {
 
 // LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
 type LedgerResults struct {
-	Records               int     `json:"records"`
-	Templates             int     `json:"templates"` // alerts raised by the sensor; the records are variations of them
-	AppendPerSecond       float64 `json:"append_per_second"`
-	StateBytes            int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
-	Segments              uint64  `json:"segments"`
-	SegmentRecords        uint64  `json:"segment_records"`
-	SegmentBytes          uint64  `json:"segment_bytes"`
-	BytesPerRecord        float64 `json:"segment_bytes_per_record"`
-	Snapshot              float64 `json:"snapshot"`
-	SnapshotBytes         int64   `json:"snapshot_bytes"`
-	Restart               float64 `json:"restart_to_serving"`
-	ResidentBytes         int64   `json:"resident_bytes"`      // when idle
-	ResidentPeak          int64   `json:"resident_most_bytes"` // the peak under load
-	QuietP99              float64 `json:"commit_p99_quiet_ms"`
-	SealingP99            float64 `json:"commit_p99_sealing_ms"`
+	Records         int     `json:"records"`
+	Templates       int     `json:"templates"` // alerts raised by the sensor; the records are variations of them
+	AppendPerSecond float64 `json:"append_per_second"`
+	StateBytes      int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
+	Segments        uint64  `json:"segments"`
+	SegmentRecords  uint64  `json:"segment_records"`
+	SegmentBytes    uint64  `json:"segment_bytes"`
+	BytesPerRecord  float64 `json:"segment_bytes_per_record"`
+	Snapshot        float64 `json:"snapshot"`
+	SnapshotBytes   int64   `json:"snapshot_bytes"`
+	Restart         float64 `json:"restart_to_serving"`
+	ResidentBytes   int64   `json:"resident_bytes"`      // when idle
+	ResidentPeak    int64   `json:"resident_most_bytes"` // the peak under load
+	// QuietP99 and SealingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
+	// records are being archived.
+	QuietP99   float64 `json:"commit_p99_quiet_ms"`
+	SealingP99 float64 `json:"commit_p99_sealing_ms"`
+	// NewNodeVotes and NewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
+	// every segment.
 	NewNodeVotes          float64 `json:"new_node_votes"`
 	NewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
 }
@@ -216,7 +220,8 @@ func (be *bench) newProducer(seed uint64) *producer {
 	return &producer{be, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
 }
 
-// record returns a variation of a template alert, with a different time, hosts, ports and flow.
+// record returns a variation of a template alert, with a different time, hosts, ports and flow. An alert record has two
+// parts: journal.What describes the event, and journal.Who the parties involved.
 func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	details, errDetails := alertcodec.DecodeAlert(template.Type, template.Parts[0].Data)
 	parties, errParties := alertcodec.DecodeAlert(template.Type, template.Parts[1].Data)
@@ -341,7 +346,8 @@ func (be *bench) fillLedger() (err error) {
 	return nil
 }
 
-// waitForSegments waits until every closed run has been moved from the state to a segment.
+// waitForSegments waits until every closed run (a full range of journal entries) has been archived from the state to a
+// segment file.
 func (be *bench) waitForSegments() error {
 	return be.pollUntil(func() (bool, error) {
 		s := be.n.History.Stats()
@@ -397,6 +403,8 @@ func (be *bench) measureCommits() error {
 	return nil
 }
 
+// measureState measures the size of the state and the segments, the size and duration of a snapshot, and the idle
+// memory use.
 func (be *bench) measureState() error {
 	info, err := os.Stat(filepath.Join(be.n.Config.Data, format.StateDir, "state.db"))
 	if err != nil {

@@ -61,6 +61,7 @@ func (n *Node) openConsole() error {
 		return err
 	}
 	n.registerConsoleTelemetry()
+	// Services stop in descending Order, and Why gives the reason for this one's.
 	n.Lifecycle.Add(lifecycle.Service{
 		Name: "console", Order: 510, Budget: 4 * time.Second, Run: n.console.Run, Close: n.console.Close,
 		Why: "people are told at once instead of waiting for an answer",

@@ -50,6 +50,7 @@ func (n *Node) renewCertificateIfDue(now time.Time) {
 func (n *Node) checkClock() error {
 	now := time.Now()
 	_, err := n.Cred.Trust.Verify(n.Cred.Chain(), now)
+	// A site below the top may start with an expired certificate, so that it can ask its parent for a renewal.
 	if errors.Is(err, identity.ErrExpired) && !n.Cred.IsTop() {
 		n.Log.Warn("the site's certificate has lapsed: the parent is asked to renew it, and does nothing else for this site until then",
 			"clock", beijing.Stamp(now))

@@ -98,8 +98,8 @@ func migrateData(cfg *config.Config, log *slog.Logger) error {
 	})
 }
 
-// lockAndMigrate locks and migrates the data directory, for a command that works on a stopped node. It does nothing if
-// the directory does not exist.
+// lockAndMigrate locks and migrates the data directory, for a command that works on a stopped node, and then unlocks
+// it. It does nothing if the directory does not exist or already has the current format.
 func lockAndMigrate(cfg *config.Config, log *slog.Logger) error {
 	if declared, err := format.Of(cfg.Data); err != nil || declared == format.Current {
 		return err

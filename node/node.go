@@ -46,7 +46,7 @@ type Options struct {
 	Ready   func()   // called once everything has started; may be nil
 	Process *Process // nil = the node is embedded in another program
 
-	// The remaining options are for tests, which leave the defaults when they are zero.
+	// The remaining options are for tests. A zero value selects the default.
 
 	Raft            func(*cluster.Config) // changes Raft's settings, for shorter elections and smaller files
 	LedgerRetry     time.Duration         // first delay before a failed ledger is opened again

@@ -119,6 +119,7 @@ func (n *Node) registerMachineMetrics() {
 
 // initLimits computes the limits for this machine and registers the metrics of their use.
 func (n *Node) initLimits() error {
+	// Self returns a function that samples the resources of this process.
 	self, _ := governor.Self()() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{

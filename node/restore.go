@@ -45,13 +45,13 @@ type RecoveryResult struct {
 	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
 	// The remaining fields are set only by Restore.
-	Parent string `json:"parent,omitempty"` // sends back the data that it has received since the backup
+	Parent string `json:"parent,omitempty"` // the parent site, which sends back the data that it has received since the backup
 	*nodefiles.Result
 }
 
 // RestoreOptions configures Restore.
 type RestoreOptions struct {
-	From     string // a directory of backups, or the note file of one backup in it
+	From     string // a directory of backups, or the manifest file of one backup in it
 	Key      string // the recovery key, as the operator entered it
 	Logger   *slog.Logger
 	Progress func(step string)

@@ -120,6 +120,8 @@ func (n *Node) openClockGuard() error {
 	return nil
 }
 
+// openMonitor registers the node's own metrics, health checks and housekeeping services, and opens the metrics page if
+// one is configured. Services start in ascending Order and stop in reverse; Why gives the reason for a service's Order.
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
 	n.countPanics()
@@ -230,7 +232,7 @@ func explainError(cfg *config.Config, err error) error {
 	case err == nil:
 		return nil
 	case errors.As(err, &addr) && addr.Op == "listen" && addr.Net == "tcp":
-		// the console or the metrics page, which name their own address
+		// The error is from the console or the metrics page, and already names the address.
 		return err
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("the UDP port of %s is in use: another node or program holds it (%w)", cfg.Listen, err)

@@ -67,8 +67,9 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Share = s.forward.ShareStatus()
 	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
+	// Folded counts the alerts that were merged into another alert's record.
 	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
-	// briefly normal at every start and change of leader; if it lasts, there is a cause to find
+	// A missing quorum is normal for a moment at every start and change of leader.
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
@@ -81,6 +82,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Damage = s.damage.Losses()
 	out.Keys = s.tree.Keys.LastError()
 	out.Halted = s.mesh.Halted()
+	// Report a revocation of this node only if it comes from its own site or the parent.
 	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
@@ -116,6 +118,7 @@ func (n *Node) restarts() (list []api.Restart) {
 	return list
 }
 
+// checkParts reports a degraded state if any service has panicked.
 func (n *Node) checkParts(context.Context) (telemetry.State, string) {
 	var panics []string
 	for _, p := range n.restarts() {

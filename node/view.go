@@ -118,7 +118,8 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	return all, err
 }
 
-// ClosedRuns returns the number of runs that are closed and wait to be archived.
+// ClosedRuns returns the number of runs (ranges of journal entries, each archived as one segment) that are closed and
+// wait to be archived.
 func (n *Node) ClosedRuns() (count int) {
 	runs, _ := n.mesh.Runs() // the next commit will report an unreadable state
 	for _, r := range runs {
@@ -153,6 +154,7 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
 				site.Nodes = append(site.Nodes, m.Node)
 			}
+			// A node that was revoked after the site's keys were last generated (Drawn) still knows them.
 			site.NeedsNewKey = site.NeedsNewKey || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
 		}
 		for _, m := range children {
@@ -160,6 +162,7 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 				site.Children = append(site.Children, m.Site)
 			}
 		}
+		// A parent named by the topology document takes precedence over the registered one.
 		if moved := topologyDoc.Place(identity.Site(cfg.Site)).Parent; moved != "" {
 			site.Parent = &enrol.ParentSite{Site: moved, Addrs: topologyDoc.Station(moved).Addrs}
 		} else if parent != nil {
