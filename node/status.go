@@ -109,12 +109,12 @@ func (s status) Health(ctx context.Context) (api.Health, error) {
 // services too.
 func (n *Node) restarts() (list []api.Restart) {
 	for name, p := range n.Lifecycle.Restarts() {
-		list = append(list, api.Restart{Part: name, Times: p.Count, Last: p.Last, Reason: p.Why})
+		list = append(list, api.Restart{Service: name, Times: p.Count, Last: p.Last, Reason: p.Why})
 	}
 	if times := n.mesh.Link.Stats().HandlerPanics; times > 0 {
-		list = append(list, api.Restart{Part: "sessions", Times: times, Reason: "see the log"})
+		list = append(list, api.Restart{Service: "sessions", Times: times, Reason: "see the log"})
 	}
-	slices.SortFunc(list, func(a, b api.Restart) int { return strings.Compare(a.Part, b.Part) })
+	slices.SortFunc(list, func(a, b api.Restart) int { return strings.Compare(a.Service, b.Service) })
 	return list
 }
 
@@ -122,7 +122,7 @@ func (n *Node) restarts() (list []api.Restart) {
 func (n *Node) checkParts(context.Context) (telemetry.State, string) {
 	var panics []string
 	for _, p := range n.restarts() {
-		panics = append(panics, fmt.Sprintf("%s %d times (%s)", p.Part, p.Times, p.Reason))
+		panics = append(panics, fmt.Sprintf("%s %d times (%s)", p.Service, p.Times, p.Reason))
 	}
 	if len(panics) == 0 {
 		return telemetry.OK, ""
@@ -159,7 +159,7 @@ func (n *Node) countPanics() {
 		Labels: []string{"part"},
 		Read: func(emit func(float64, ...string)) {
 			for _, p := range n.restarts() {
-				emit(float64(p.Times), p.Part)
+				emit(float64(p.Times), p.Service)
 			}
 		},
 	})

@@ -22,17 +22,17 @@ type AuditFilter struct {
 }
 
 // Matches reports whether an audit entry passes the filter.
-func (f *AuditFilter) Matches(l *AuditLine) bool {
+func (f *AuditFilter) Matches(entry *AuditLine) bool {
 	contains := func(part string, texts ...string) bool {
 		return part == "" ||
 			slices.ContainsFunc(texts, func(t string) bool {
 				return strings.Contains(strings.ToLower(t), strings.ToLower(part))
 			})
 	}
-	return !l.At.Before(f.Since) && (f.Until.IsZero() || l.At.Before(f.Until)) && (f.Kind == 0 || f.Kind == l.Kind) &&
-		(f.Site == "" || f.Site == l.Site) &&
-		(f.Topic == "" || slices.Contains(l.Topics, f.Topic)) && contains(f.Actor, l.Actor, l.Name) &&
-		contains(f.Text, l.Actor, l.Name, l.From, l.Object, l.ObjectName, l.What, l.Refused)
+	return !entry.At.Before(f.Since) && (f.Until.IsZero() || entry.At.Before(f.Until)) && (f.Kind == 0 || f.Kind == entry.Kind) &&
+		(f.Site == "" || f.Site == entry.Site) &&
+		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) && contains(f.Actor, entry.Actor, entry.Name) &&
+		contains(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.What, entry.Refused)
 }
 
 // AuditLine is one audit entry: the actor, the requested action and its outcome.

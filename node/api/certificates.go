@@ -43,8 +43,8 @@ func noCertificateProblem() *Problem {
 		"this connection presented no SM2 certificate")
 }
 
-func certificateRoutes(s *Router) {
-	people := s.Core.Users
+func certificateRoutes(router *Router) {
+	users := router.Core.Users
 	login := Operation{
 		Method:  "POST",
 		Path:    RouteLoginCertificate,
@@ -52,12 +52,12 @@ func certificateRoutes(s *Router) {
 		Public:  true,
 		Summary: "Log in: the connection's SM2 certificate as the second factor",
 	}
-	handleSessionChange(s, login, func(ctx context.Context, in *Body[Ticket], who *Caller) (string, LoginStep, error) {
-		if who.Certificate == nil {
+	handleSessionChange(router, login, func(ctx context.Context, in *Body[Ticket], caller *Caller) (string, LoginStep, error) {
+		if caller.Certificate == nil {
 			return "", LoginStep{}, noCertificateProblem()
 		}
-		w, err := people.AnswerCertificate(ctx, in.Body.Ticket, who.Certificate, who.From)
-		return w.Token, nextLoginStep(w), err
+		result, err := users.AnswerCertificate(ctx, in.Body.Ticket, caller.Certificate, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	bind := Operation{
 		Method:          "POST",
@@ -67,12 +67,12 @@ func certificateRoutes(s *Router) {
 		NeedsRecentAuth: true,
 		Summary:         "Bind the connection's SM2 certificate as a second factor",
 	}
-	Handle(s, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
-		who := CallerOf(ctx)
-		if who.Certificate == nil {
+	Handle(router, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
+		caller := CallerOf(ctx)
+		if caller.Certificate == nil {
 			return RecoveryCodes{}, noCertificateProblem()
 		}
-		codes, err := people.BindCertificate(ctx, who.Session, in.Body.Name, who.Certificate)
+		codes, err := users.BindCertificate(ctx, caller.Session, in.Body.Name, caller.Certificate)
 		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }

@@ -48,19 +48,19 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 		// ignoring a filter would return the wrong results
 		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err)
 	}
-	for _, p := range o.Parameters {
-		values := query[p.Name]
-		if p.In == "path" {
-			values = []string{r.PathValue(p.Name)}
+	for _, param := range o.Parameters {
+		values := query[param.Name]
+		if param.In == "path" {
+			values = []string{r.PathValue(param.Name)}
 		}
-		if len(values) > 1 && (p.Explode == nil || !*p.Explode) {
-			return Problemf(CodeBadRequest, "", "the parameter %s is given %d times", p.Name, len(values))
+		if len(values) > 1 && (param.Explode == nil || !*param.Explode) {
+			return Problemf(CodeBadRequest, "", "the parameter %s is given %d times", param.Name, len(values))
 		}
 		if !utf8.ValidString(strings.Join(values, " ")) {
-			return Problemf(CodeBadRequest, "", "the parameter %s is not UTF-8", p.Name)
+			return Problemf(CodeBadRequest, "", "the parameter %s is not UTF-8", param.Name)
 		}
-		if p.Schema != nil && p.Schema.Format == "date-time" && slices.ContainsFunc(values, isTimeOutOfRange) {
-			return Problemf(CodeBadRequest, "", "the parameter %s is not between the years 1678 and 2261", p.Name)
+		if param.Schema != nil && param.Schema.Format == "date-time" && slices.ContainsFunc(values, isTimeOutOfRange) {
+			return Problemf(CodeBadRequest, "", "the parameter %s is not between the years 1678 and 2261", param.Name)
 		}
 	}
 	if r.Header.Get("If-Match") != "" { // ignoring it would overwrite data that the caller wants to protect
@@ -209,16 +209,16 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	a := record(ctx.Context(), ctx, next)
-	if a.status == http.StatusOK {
-		tag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(a.Bytes()))
-		a.header.Set("ETag", tag)
-		if has := strings.Join(r.Header.Values("If-None-Match"), ","); has == "*" || strings.Contains(has, tag) {
-			a.status = http.StatusNotModified
-			a.Reset()
+	response := record(ctx.Context(), ctx, next)
+	if response.status == http.StatusOK {
+		tag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
+		response.header.Set("ETag", tag)
+		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"), ","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, tag) {
+			response.status = http.StatusNotModified
+			response.Reset()
 		}
 	}
-	a.sendTo(w)
+	response.sendTo(w)
 }
 
 // respondsWithJSON reports whether an operation returns one JSON value, as opposed to a stream or a file, which must

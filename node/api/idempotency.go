@@ -45,12 +45,12 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		key = session.ID + " " + key
 	}
 	body, _ := r.Body.(bufferedBody)
-	request := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
-	a, first := ro.attempts.begin(key, request, time.Now())
+	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
+	a, first := ro.attempts.begin(key, requestHash, time.Now())
 	switch {
 	case first:
 		ro.runAttempt(a, ctx, next)
-	case a.requestHash != request:
+	case a.requestHash != requestHash:
 		Refuse(w, Problemf(CodeKeyReused, "generate a new key for each request",
 			"this %s was already used for another request", HeaderKey))
 		return
@@ -68,9 +68,9 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 // acceptsIdempotencyKey reports whether an operation accepts a key: it must be a write by an authenticated caller.
 // Calls of third-party platforms can be repeated without one.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
-	ours, _ := o.Metadata[MetaOperation].(*Operation)
-	return o.Method != http.MethodGet && ours != nil && !ours.Public && !ours.ReadOnly && !ours.StreamsBody &&
-		!ours.Platform &&
+	op, _ := o.Metadata[MetaOperation].(*Operation)
+	return o.Method != http.MethodGet && op != nil && !op.Public && !op.ReadOnly && !op.StreamsBody &&
+		!op.Platform &&
 		respondsWithJSON(o)
 }
 
@@ -113,32 +113,32 @@ type attempt struct {
 func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
 // begin returns the attempt for a key, and whether it is new and must be run by the caller.
-func (at *attempts) begin(key string, request [32]byte, now time.Time) (a *attempt, first bool) {
+func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
-	old := 0
-	for ; old < len(at.completed) &&
-		(at.bytes > cachedResponseBytesMax || now.Sub(at.completed[old].began) > cachedResponseTTL); old++ {
-		at.bytes -= at.completed[old].size()
-		delete(at.byKey, at.completed[old].key)
+	expired := 0
+	for ; expired < len(at.completed) &&
+		(at.bytes > cachedResponseBytesMax || now.Sub(at.completed[expired].began) > cachedResponseTTL); expired++ {
+		at.bytes -= at.completed[expired].size()
+		delete(at.byKey, at.completed[expired].key)
 	}
-	at.completed = slices.Delete(at.completed, 0, old)
+	at.completed = slices.Delete(at.completed, 0, expired)
 	if a := at.byKey[key]; a != nil {
 		return a, false
 	}
-	a = &attempt{key: key, requestHash: request, began: now, done: make(chan struct{})}
+	a = &attempt{key: key, requestHash: requestHash, began: now, done: make(chan struct{})}
 	at.byKey[key] = a
 	return a, true
 }
 
 // end stores an attempt's response. After a temporary failure (5xx or 429) the key is forgotten, so that a retry runs
 // again.
-func (at *attempts) end(a *attempt, answer *recording) {
+func (at *attempts) end(a *attempt, response *recording) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
-	a.response = answer
+	a.response = response
 	close(a.done)
-	if answer.status >= http.StatusInternalServerError || answer.status == http.StatusTooManyRequests {
+	if response.status >= http.StatusInternalServerError || response.status == http.StatusTooManyRequests {
 		delete(at.byKey, a.key)
 		return
 	}
@@ -157,9 +157,9 @@ func newRecording() *recording { return &recording{header: http.Header{}, status
 // record runs the rest of the handler chain under ctx and returns the buffered response.
 func record(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
 	r, _ := humago.Unwrap(call)
-	a := newRecording()
-	next(humago.NewContext(call.Operation(), r.WithContext(ctx), a))
-	return a
+	response := newRecording()
+	next(humago.NewContext(call.Operation(), r.WithContext(ctx), response))
+	return response
 }
 
 // Header implements http.ResponseWriter.

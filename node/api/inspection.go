@@ -187,8 +187,8 @@ type LimitStatus struct {
 // Restart describes a service that has panicked since the node started. Only that service's work in progress is lost;
 // the other services keep running.
 type Restart struct {
-	Part   string    `json:"part"`
-	Times  uint64    `json:"times"`
-	Last   time.Time `json:"last"`
-	Reason string    `json:"why"`
+	Service string    `json:"part"`
+	Times   uint64    `json:"times"`
+	Last    time.Time `json:"last"`
+	Reason  string    `json:"why"`
 }

@@ -138,17 +138,17 @@ func toLegacyTopology(site object) {
 func toLegacyBalance(balance object) {
 	streams := []object{}
 	byKey := map[[2]any]object{}
-	for _, l := range objectsOf(balance["lanes"]) {
-		if l["class"] != classAlert && l["class"] != classAlarm {
+	for _, stream := range objectsOf(balance["lanes"]) {
+		if stream["class"] != classAlert && stream["class"] != classAlarm {
 			continue
 		}
-		key := [2]any{l["origin"], l["epoch"]}
+		key := [2]any{stream["origin"], stream["epoch"]}
 		if byKey[key] == nil {
-			byKey[key] = object{"origin": l["origin"], "epoch": l["epoch"], "class": classAlert}
+			byKey[key] = object{"origin": stream["origin"], "epoch": stream["epoch"], "class": classAlert}
 			streams = append(streams, byKey[key])
 		}
 		for _, name := range []string{"produced", "shed", "delivered", "pending"} {
-			byKey[key][name] = sumOf(byKey[key][name], l[name])
+			byKey[key][name] = sumOf(byKey[key][name], stream[name])
 		}
 	}
 	balance["lanes"] = streams
@@ -163,11 +163,11 @@ type AlertTotal struct {
 }
 
 // Add adds a stream to the total if it is a stream of alerts.
-func (t *AlertTotal) Add(l Balance) {
-	if l.Class == classAlert || l.Class == classAlarm {
-		t.Produced = t.Produced + l.Produced
-		t.Delivered = t.Delivered + l.Delivered
-		t.Shed = t.Shed + l.Shed
-		t.Pending = t.Pending + l.Pending
+func (t *AlertTotal) Add(stream Balance) {
+	if stream.Class == classAlert || stream.Class == classAlarm {
+		t.Produced = t.Produced + stream.Produced
+		t.Delivered = t.Delivered + stream.Delivered
+		t.Shed = t.Shed + stream.Shed
+		t.Pending = t.Pending + stream.Pending
 	}
 }

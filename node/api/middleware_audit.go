@@ -19,12 +19,12 @@ type RecorderPort interface {
 // ledger command.
 func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
-	who := CallerOf(ctx.Context())
+	caller := CallerOf(ctx.Context())
 	if ro.Core.Recorder == nil {
 		next(ctx)
 		return
 	}
-	switch p := who.Refusal(o); {
+	switch p := caller.Refusal(o); {
 	case p == nil && o.Audited:
 		var object, refused string
 		if n, err := strconv.ParseUint(ctx.Param("number"), 10, 32); err == nil && o.Need == user.RightUsers {
@@ -36,7 +36,7 @@ func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 		}
 		ro.Core.Recorder.Called(ctx.Context(), o.ID, object, refused)
 		return
-	case p != nil && p.Code == CodeNotAllowed && who.Session != nil:
+	case p != nil && p.Code == CodeNotAllowed && caller.Session != nil:
 		ro.Core.Recorder.Called(ctx.Context(), o.ID, "", string(p.Code))
 	}
 	next(ctx)

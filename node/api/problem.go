@@ -234,16 +234,16 @@ func LedgerProblem(err error) error {
 	if errors.As(err, &readOnly) {
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", readOnly)
 	}
-	var code *wire.Error
+	var wireErr *wire.Error
 	// Router.Problem converts these
-	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) {
+	if !errors.As(err, &wireErr) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) {
 		return err
 	}
 	if errors.Is(err, cluster.ErrLowSpace) {
 		return Problemf(CodeUnavailable, "free disk space on the site's leader; no accepted data is lost", "%v",
 			err)
 	}
-	switch code.Code {
+	switch wireErr.Code {
 	case wire.CodeUnavailable, wire.CodeBusy:
 		return Problemf(CodeNoQuorum,
 			"the site has no leader or no majority now: wait, or look at: fengsui node status", "%v", err)

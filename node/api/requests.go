@@ -49,8 +49,8 @@ type Remark struct {
 // The node's operator holds the site's keys and needs no approval.
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
-	who := CallerOf(ctx.Context())
-	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil ||
+	caller := CallerOf(ctx.Context())
+	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil ||
 		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
@@ -62,10 +62,10 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		Method:    r.Method,
 		Target:    r.URL.RequestURI(),
 		Body:      body.content,
-		From:      who.From.String(),
+		From:      caller.From.String(),
 		Fetch:     o.RequesterRepeats,
 	}
-	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), who.Session.Account.Number, call)
+	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), caller.Session.Account.Number, call)
 	if err == nil && !agreed {
 		err = Problemf(CodeApprovalPending, "wait for a security administrator to approve or decline within a day",
 			"request %d waits for approval", number)
@@ -86,9 +86,9 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 // callAndCaptureProblem runs next and returns the problem that it responded with, or nil.
 func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 	r, w := humago.Unwrap(ctx)
-	seen := &problemRecorder{ResponseWriter: w}
-	next(humago.NewContext(ctx.Operation(), r.WithContext(ctx.Context()), seen))
-	return seen.problem()
+	recorder := &problemRecorder{ResponseWriter: w}
+	next(humago.NewContext(ctx.Operation(), r.WithContext(ctx.Context()), recorder))
+	return recorder.problem()
 }
 
 // problemRecorder passes a response through, and keeps the beginning of it if it is an error.
@@ -174,7 +174,7 @@ func requestRoutes(s *Router) {
 		}
 		return out, err
 	})
-	type which struct {
+	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
 	Handle(s, tag, Operation{
@@ -183,14 +183,14 @@ func requestRoutes(s *Router) {
 		ID:             "request",
 		NeedsSetupDone: true,
 		Summary:        "One of them, with the call itself",
-	}, func(ctx context.Context, in *which) (Request, error) {
+	}, func(ctx context.Context, in *pathNumber) (Request, error) {
 		return s.loadRequest(ctx, in.Number)
 	})
-	type step struct {
+	type transitionInput struct {
 		Number uint32 `path:"number"`
 		Body   Remark
 	}
-	for _, x := range []struct {
+	for _, transition := range []struct {
 		verb string
 		to   approval.State
 		o    Operation
@@ -216,18 +216,18 @@ func requestRoutes(s *Router) {
 			Operation{OwnAccount: true, NeedsSetupDone: true, Summary: "Take one's own request back"},
 		},
 	} {
-		x.o.Method = "POST"
-		x.o.Path = RouteRequest + "/" + x.verb
-		x.o.ID = x.verb + "-request"
-		Handle(s, tag, x.o, func(ctx context.Context, in *step) (Request, error) {
-			if who := CallerOf(ctx).Session; x.to == approval.Agreed && who != nil && who.Token != "" {
+		transition.o.Method = "POST"
+		transition.o.Path = RouteRequest + "/" + transition.verb
+		transition.o.ID = transition.verb + "-request"
+		Handle(s, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
+			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil && caller.Token != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := s.loadRequest(ctx, in.Number)
 			if err == nil {
-				err = s.Core.Requests.Transition(ctx, in.Number, x.to, in.Body.Text)
+				err = s.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
-			if err == nil && x.to == approval.Agreed && r.Call.Automatic() {
+			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
 				err = s.executeApproved(ctx, &r)
 			}
 			if err != nil {
@@ -238,8 +238,8 @@ func requestRoutes(s *Router) {
 	}
 }
 
-func canSeeRequest(who *Caller, r approval.Request) bool {
-	return who.May(user.RightRoles) || who.May(user.RightAudit) || who.Session.Account.Number == r.Asker
+func canSeeRequest(caller *Caller, r approval.Request) bool {
+	return caller.May(user.RightRoles) || caller.May(user.RightAudit) || caller.Session.Account.Number == r.Asker
 }
 
 func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
@@ -255,7 +255,7 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 }
 
 func (ro *Router) requestOf(r approval.Request) Request {
-	signed := func(number uint32, at time.Time) *Signature {
+	signatureOf := func(number uint32, at time.Time) *Signature {
 		a, _ := ro.Core.Users.Account(number) // the operator has no account
 		return &Signature{Number: number, Name: cmp.Or(a.Full, a.Name, "operator"), Roles: a.Roles, At: at}
 	}
@@ -263,13 +263,13 @@ func (ro *Router) requestOf(r approval.Request) Request {
 		Number:    r.Number,
 		Operation: r.Operation,
 		State:     r.State,
-		Asked:     *signed(r.Asker, r.Asked),
+		Asked:     *signatureOf(r.Asker, r.Asked),
 		Until:     r.Until,
 		Reason:    r.Why,
 		Remark:    r.Remark,
 	}
 	if !r.Decided.IsZero() {
-		out.Decided = signed(r.Decider, r.Decided)
+		out.Decided = signatureOf(r.Decider, r.Decided)
 	}
 	return out
 }

@@ -47,20 +47,20 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 // newRouter creates a router with its own routes and those of the modules.
 func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	enableStrictCasing()
-	s := &Router{
+	router := &Router{
 		Huma:     humago.New(mux, humaConfig()),
 		Mux:      mux,
 		Core:     core,
 		Log:      log,
 		attempts: attempts{byKey: map[string]*attempt{}},
 	}
-	s.Huma.UseMiddleware(s.auditCalls, s.authorize, s.requireRecentAuth, requireWellFormed, s.checkFields,
-		s.recheckRights, etag, s.idempotent, s.limitDuration, s.requireApproval)
+	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed, router.checkFields,
+		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
 	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
 		routes...) {
-		group(s)
+		group(router)
 	}
-	doc := s.Huma.OpenAPI()
+	doc := router.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
 	// errors use this package's format, not huma's
 	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]())
@@ -81,7 +81,7 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 			}
 		}
 	}
-	return s
+	return router
 }
 
 // makeArraysNonNullable marks every array in a schema as never null, so that clients need to check only for an empty
@@ -104,9 +104,9 @@ func makeArraysNonNullable(s *huma.Schema) {
 // a request without one is refused.
 func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler {
 	mux := http.NewServeMux()
-	s := newRouter(mux, core, log, routes)
-	mux.Handle("GET "+RouteMetrics, s.metricsHandler())
-	mux.Handle("GET "+RouteDocument, s.documentHandler())
+	router := newRouter(mux, core, log, routes)
+	mux.Handle("GET "+RouteMetrics, router.metricsHandler())
+	mux.Handle("GET "+RouteDocument, router.documentHandler())
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
 			other := r.Clone(r.Context())
@@ -341,8 +341,8 @@ func Refuse(w http.ResponseWriter, p *Problem) {
 }
 
 // Stream writes a body of unknown length, followed by a trailer that reports whether the body is complete.
-func Stream(w http.ResponseWriter, kind string, write func() error) {
-	w.Header().Set("Content-Type", kind)
+func Stream(w http.ResponseWriter, contentType string, write func() error) {
+	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Trailer", trailerEnd)
 	w.WriteHeader(http.StatusOK)

@@ -41,7 +41,7 @@ func sessionCookie(token string) http.Cookie {
 func handleSessionChange[I, O any](
 	s *Router,
 	o Operation,
-	f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error),
+	f func(ctx context.Context, in *I, caller *Caller) (token string, out O, err error),
 ) {
 	const tag = "login"
 	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
@@ -50,8 +50,8 @@ func handleSessionChange[I, O any](
 			return nil, s.Problem(ctx, o.ID, accountProblem(err))
 		}
 		// the old session's cookie is overwritten, so it could never be logged out
-		if who := CallerOf(ctx); o.Public && who.Session != nil && who.Session.Token == "" {
-			if err := s.Core.Users.Logout(ctx, who.Secret); err != nil {
+		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.Token == "" {
+			if err := s.Core.Users.Logout(ctx, caller.Secret); err != nil {
 				s.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
 					"error", err)
 			}
@@ -99,7 +99,7 @@ func loginRoutes(s *Router) {
 	passkeyRoutes(s)
 	certificateRoutes(s)
 	externalLoginRoutes(s)
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, "login", Operation{
 		Method:  "GET",
 		Path:    RouteLoginCaptcha,
@@ -107,7 +107,7 @@ func loginRoutes(s *Router) {
 		Public:  true,
 		Summary: "Letters to be read before logging in",
 	}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
-		id, png, err := people.NewCaptcha(CallerOf(ctx).From)
+		id, png, err := users.NewCaptcha(CallerOf(ctx).From)
 		if err != nil {
 			return Captcha{}, Problemf(CodeBusy, "", "%v", err)
 		}
@@ -119,9 +119,9 @@ func loginRoutes(s *Router) {
 		ID:      "login",
 		Public:  true,
 		Summary: "Log in: name and password",
-	}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
-		w, err := people.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, who.From)
-		return w.Token, nextLoginStep(w), err
+	}, func(ctx context.Context, in *Body[Login], caller *Caller) (string, LoginStep, error) {
+		result, err := users.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(s, Operation{
 		Method:  "POST",
@@ -129,9 +129,9 @@ func loginRoutes(s *Router) {
 		ID:      "login-code",
 		Public:  true,
 		Summary: "Log in: the second factor",
-	}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
-		w, err := people.Answer(ctx, in.Body.Ticket, in.Body.Code, who.From)
-		return w.Token, nextLoginStep(w), err
+	}, func(ctx context.Context, in *Body[LoginCode], caller *Caller) (string, LoginStep, error) {
+		result, err := users.Answer(ctx, in.Body.Ticket, in.Body.Code, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(s, Operation{
 		Method:  "POST",
@@ -139,9 +139,9 @@ func loginRoutes(s *Router) {
 		ID:      "login-link",
 		Public:  true,
 		Summary: "Open a new account by a link that is good once",
-	}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
-		w, err := people.LoginWithLink(ctx, in.Body.Link, who.From)
-		return w.Token, nextLoginStep(w), err
+	}, func(ctx context.Context, in *Body[LoginLink], caller *Caller) (string, LoginStep, error) {
+		result, err := users.LoginWithLink(ctx, in.Body.Link, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(s, Operation{
 		Method:      "POST",
@@ -150,8 +150,8 @@ func loginRoutes(s *Router) {
 		OwnAccount:  true,
 		AllowLocked: true,
 		Summary:     "Log out",
-	}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
-		return "", struct{}{}, people.Logout(ctx, who.Secret)
+	}, func(ctx context.Context, _ *NoInput, caller *Caller) (string, struct{}, error) {
+		return "", struct{}{}, users.Logout(ctx, caller.Secret)
 	})
 	handleSessionChange(s, Operation{
 		Method:     "PUT",
@@ -159,30 +159,30 @@ func loginRoutes(s *Router) {
 		ID:         "set-password",
 		OwnAccount: true,
 		Summary:    "Change one's own password; all other sessions end",
-	}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
-		token, err := people.SetPassword(ctx, who.Session, in.Body.Old, in.Body.New)
+	}, func(ctx context.Context, in *Body[NewPassword], caller *Caller) (string, struct{}, error) {
+		token, err := users.SetPassword(ctx, caller.Session, in.Body.Old, in.Body.New)
 		return token, struct{}{}, err
 	})
 }
 
-func nextLoginStep(w user.LoginResult) LoginStep {
-	if w.Token != "" {
-		return LoginStep{Next: "in", Name: w.FullName}
+func nextLoginStep(result user.LoginResult) LoginStep {
+	if result.Token != "" {
+		return LoginStep{Next: "in", Name: result.FullName}
 	}
 	return LoginStep{
 		Next:      "code",
-		Ticket:    w.Ticket,
-		Kinds:     w.Kinds,
-		Name:      w.FullName,
-		LastLogin: w.LastLogin,
-		From:      w.From,
+		Ticket:    result.Ticket,
+		Kinds:     result.Kinds,
+		Name:      result.FullName,
+		LastLogin: result.LastLogin,
+		From:      result.From,
 	}
 }
 
 func selfRoutes(s *Router) {
 	lockAndRecoveryRoutes(s)
 	const tag = "me"
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, tag, Operation{
 		Method:      "GET",
 		Path:        RouteMe,
@@ -204,8 +204,8 @@ func selfRoutes(s *Router) {
 		AllowLocked: true,
 		Summary:     "Go on with a session that was quiet for too long",
 	}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
-		who := CallerOf(ctx)
-		return struct{}{}, accountProblem(people.UnlockSession(ctx, who.Secret, in.Body.Proof, who.From))
+		caller := CallerOf(ctx)
+		return struct{}{}, accountProblem(users.UnlockSession(ctx, caller.Secret, in.Body.Proof, caller.From))
 	})
 	Handle(s, tag, Operation{
 		Method:     "POST",
@@ -214,7 +214,7 @@ func selfRoutes(s *Router) {
 		OwnAccount: true,
 		Summary:    "Draw the secret of a second factor",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
-		o, err := people.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
+		o, err := users.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
 		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
 	})
 	Handle(s, tag, Operation{
@@ -225,14 +225,14 @@ func selfRoutes(s *Router) {
 		OwnAccount:      true,
 		Summary:         "Bind a second factor with its first code",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
-		codes, err := people.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
+		codes, err := users.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
 			in.Body.Name, in.Body.Code)
 		if codes == nil {
 			codes = []string{}
 		}
 		return RecoveryCodes{codes}, accountProblem(err)
 	})
-	type one struct {
+	type pathID struct {
 		ID string `path:"id"`
 	}
 	Handle(s, tag, Operation{
@@ -242,8 +242,8 @@ func selfRoutes(s *Router) {
 		NeedsRecentAuth: true,
 		OwnAccount:      true,
 		Summary:         "Take a second factor away",
-	}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, accountProblem(people.Unbind(ctx, CallerOf(ctx).Session, in.ID))
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+		return struct{}{}, accountProblem(users.Unbind(ctx, CallerOf(ctx).Session, in.ID))
 	})
 	Handle(s, tag, Operation{
 		Method:     "GET",
@@ -252,9 +252,9 @@ func selfRoutes(s *Router) {
 		OwnAccount: true,
 		Summary:    "Where one is logged in",
 	}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
-		who := CallerOf(ctx).Session
-		list, err := people.Sessions(who.Account.Number)
-		return sessionsOf(list, who.ID), accountProblem(err)
+		caller := CallerOf(ctx).Session
+		list, err := users.Sessions(caller.Account.Number)
+		return sessionsOf(list, caller.ID), accountProblem(err)
 	})
 	Handle(s, tag, Operation{
 		Method:          "DELETE",
@@ -263,8 +263,8 @@ func selfRoutes(s *Router) {
 		NeedsRecentAuth: true,
 		OwnAccount:      true,
 		Summary:         "End one of them",
-	}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, accountProblem(people.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+		return struct{}{}, accountProblem(users.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(s, tag, Operation{
 		Method:         "GET",
@@ -274,7 +274,7 @@ func selfRoutes(s *Router) {
 		NeedsSetupDone: true,
 		Summary:        "The tokens by which programs act for oneself",
 	}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
-		list, err := people.Tokens(CallerOf(ctx).Session.Account.Number)
+		list, err := users.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenLine{}
 		for _, x := range list {
 			out = append(out, TokenLine{
@@ -295,8 +295,8 @@ func selfRoutes(s *Router) {
 		OwnAccount:     true,
 		NeedsSetupDone: true,
 		Summary:        "End one of them",
-	}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, accountProblem(people.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+		return struct{}{}, accountProblem(users.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(s, tag, Operation{
 		Method:          "POST",
@@ -310,19 +310,19 @@ func selfRoutes(s *Router) {
 		if in.Body.Request != "" {
 			return s.issueClientCertificate(ctx, in.Body)
 		}
-		token, err := people.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights,
+		token, err := users.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights,
 			Days(in.Body.Days))
 		return Token{Token: token}, accountProblem(err)
 	})
 }
 
-func (ro *Router) me(who *user.Session) Me {
-	a, rules := &who.Account, ro.Core.Users.Rules()
+func (ro *Router) me(session *user.Session) Me {
+	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
 		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit,
-		Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.IdleMinutes,
-		Until: who.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen,
-		From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
+		Roles: a.Roles, Rights: []user.Right{}, Todo: session.Todo, Locked: session.Locked, Idle: rules.IdleMinutes,
+		Until: session.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen,
+		From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: session.ByLink() && a.Fresh, Rules: rules,
 	}
 	if out.Todo == nil {
 		out.Todo = []string{}
@@ -361,8 +361,8 @@ func sessionsOf(list []user.Session, currentID string) []Session {
 // requireRecentAuth is middleware that locks a session whose last authentication is too old for the call, so that the
 // person at the keyboard must authenticate again.
 func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
-	if who := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && who.Session != nil && who.Session.Stale {
-		ro.Core.Users.Lock(who.Session)
+	if caller := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && caller.Session != nil && caller.Session.Stale {
+		ro.Core.Users.Lock(caller.Session)
 		_, w := humago.Unwrap(ctx)
 		Refuse(w, Problemf(CodeLocked, "enter the password or a one-time code, and try again",
 			"this requires recent authentication"))
@@ -372,23 +372,23 @@ func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
 }
 
 func passkeyRoutes(s *Router) {
-	people := s.Core.Users
-	type page struct {
+	users := s.Core.Users
+	type originInput struct {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 	}
-	type ticketed struct {
+	type ticketInput struct {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 		Body   Ticket
 	}
-	challenged := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), accountProblem(err) }
+	challengeResponse := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), accountProblem(err) }
 	Handle(s, "login", Operation{
 		Method:  "POST",
 		Path:    RouteLoginChallenge,
 		ID:      "login-challenge",
 		Public:  true,
 		Summary: "Log in: something for a passkey to sign",
-	}, func(_ context.Context, in *ticketed) (Challenge, error) {
-		return challenged(people.ChallengeTicket(in.Body.Ticket, in.Origin))
+	}, func(_ context.Context, in *ticketInput) (Challenge, error) {
+		return challengeResponse(users.ChallengeTicket(in.Body.Ticket, in.Origin))
 	})
 	handleSessionChange(s, Operation{
 		Method:  "POST",
@@ -396,9 +396,9 @@ func passkeyRoutes(s *Router) {
 		ID:      "login-passkey",
 		Public:  true,
 		Summary: "Log in: a passkey as the second factor",
-	}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
-		w, err := people.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), who.From)
-		return w.Token, nextLoginStep(w), err
+	}, func(ctx context.Context, in *Body[PasskeyAnswer], caller *Caller) (string, LoginStep, error) {
+		result, err := users.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	Handle(s, "me", Operation{
 		Method:      "POST",
@@ -407,8 +407,8 @@ func passkeyRoutes(s *Router) {
 		OwnAccount:  true,
 		AllowLocked: true,
 		Summary:     "Something for a passkey to sign, to open a locked session",
-	}, func(ctx context.Context, in *page) (Challenge, error) {
-		return challenged(people.ChallengeSession(CallerOf(ctx).Session, in.Origin))
+	}, func(ctx context.Context, in *originInput) (Challenge, error) {
+		return challengeResponse(users.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
 	Handle(s, "me", Operation{
 		Method:      "POST",
@@ -418,9 +418,9 @@ func passkeyRoutes(s *Router) {
 		AllowLocked: true,
 		Summary:     "Open a locked session with a passkey",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
-		who := CallerOf(ctx)
-		return struct{}{}, accountProblem(people.UnlockWithPasskey(ctx, who.Secret, in.Body.Challenge,
-			[]byte(in.Body.Credential), who.From))
+		caller := CallerOf(ctx)
+		return struct{}{}, accountProblem(users.UnlockWithPasskey(ctx, caller.Secret, in.Body.Challenge,
+			[]byte(in.Body.Credential), caller.From))
 	})
 	Handle(s, "me", Operation{
 		Method:          "POST",
@@ -429,8 +429,8 @@ func passkeyRoutes(s *Router) {
 		OwnAccount:      true,
 		NeedsRecentAuth: true,
 		Summary:         "Ask a device for a new passkey",
-	}, func(ctx context.Context, in *page) (Challenge, error) {
-		return challenged(people.OfferPasskey(CallerOf(ctx).Session, in.Origin))
+	}, func(ctx context.Context, in *originInput) (Challenge, error) {
+		return challengeResponse(users.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
 	Handle(s, "me", Operation{
 		Method:     "POST",
@@ -439,7 +439,7 @@ func passkeyRoutes(s *Router) {
 		OwnAccount: true,
 		Summary:    "Bind the passkey that it has made",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
-		codes, err := people.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name,
+		codes, err := users.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name,
 			[]byte(in.Body.Credential))
 		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
@@ -448,7 +448,7 @@ func passkeyRoutes(s *Router) {
 // externalLoginRoutes registers the logins of users who are authenticated elsewhere: by an OpenID provider or by a site
 // above.
 func externalLoginRoutes(s *Router) {
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, "login", Operation{
 		Method:  "GET",
 		Path:    RouteLoginOptions,
@@ -456,9 +456,9 @@ func externalLoginRoutes(s *Router) {
 		Public:  true,
 		Summary: "What the login page has to know",
 	}, func(context.Context, *NoInput) (LoginWays, error) {
-		rules := people.Rules()
+		rules := users.Rules()
 		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.LockoutMinutes}
-		d, err := people.Directories()
+		d, err := users.Directories()
 		if d.OIDC != nil {
 			ways.Provider = d.OIDC.Title
 		}
@@ -471,7 +471,7 @@ func externalLoginRoutes(s *Router) {
 		Public:  true,
 		Summary: "Log in: where the OpenID provider waits",
 	}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
-		url, ticket, err := people.BeginOIDC(ctx, CallerOf(ctx).From)
+		url, ticket, err := users.BeginOIDC(ctx, CallerOf(ctx).From)
 		return Ticket{Ticket: ticket, URL: url}, accountProblem(err)
 	})
 	handleSessionChange(s, Operation{
@@ -480,9 +480,9 @@ func externalLoginRoutes(s *Router) {
 		ID:      "login-return",
 		Public:  true,
 		Summary: "Log in: back from the OpenID provider",
-	}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
-		w, err := people.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, who.From)
-		return w.Token, nextLoginStep(w), err
+	}, func(ctx context.Context, in *Body[ProviderReturn], caller *Caller) (string, LoginStep, error) {
+		result, err := users.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(s, Operation{
 		Method:  "POST",
@@ -490,9 +490,9 @@ func externalLoginRoutes(s *Router) {
 		ID:      "login-pass",
 		Public:  true,
 		Summary: "Log in with a pass of a site above",
-	}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
-		w, err := people.LoginVisitor(ctx, in.Body.Pass, who.From)
-		return w.Token, nextLoginStep(w), err
+	}, func(ctx context.Context, in *Body[Pass], caller *Caller) (string, LoginStep, error) {
+		result, err := users.LoginVisitor(ctx, in.Body.Pass, caller.From)
+		return result.Token, nextLoginStep(result), err
 	})
 	Handle(s, "me", Operation{
 		Method:          "POST",
@@ -503,7 +503,7 @@ func externalLoginRoutes(s *Router) {
 		NeedsRecentAuth: true,
 		Summary:         "A pass for a site below: good once, for five minutes",
 	}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
-		pass, err := people.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
+		pass, err := users.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
 		return Pass{pass}, accountProblem(err)
 	})
 }

@@ -14,7 +14,7 @@ const RouteRole = RouteRoles + "/{role}"
 // roleRoutes lets the security administrator define roles. The system administrator assigns them to users.
 func roleRoutes(s *Router) {
 	const tag = "users"
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, tag, Operation{
 		Method:  "GET",
 		Path:    RouteRoles,
@@ -24,7 +24,7 @@ func roleRoutes(s *Router) {
 	}, func(context.Context, *NoInput) (RoleList, error) {
 		out := RoleList{
 			Rights:          user.Rights(),
-			Rules:           people.Rules(),
+			Rules:           users.Rules(),
 			Bounds:          new(user.Rules).Bounds(),
 			ApprovalClasses: user.ApprovalClasses(),
 			SiteRights:      user.SiteRoleRights(),
@@ -32,8 +32,8 @@ func roleRoutes(s *Router) {
 		for _, r := range user.Roles() {
 			out.Roles = append(out.Roles, RoleRights{Role: r, Rights: append([]user.Right{}, r.Rights()...)})
 		}
-		own, err := people.SiteRoles()
-		for _, r := range own {
+		customRoles, err := users.SiteRoles()
+		for _, r := range customRoles {
 			out.Roles = append(out.Roles, RoleRights{
 				Role:        r.Role,
 				Rights:      r.Rights,
@@ -54,7 +54,7 @@ func roleRoutes(s *Router) {
 		if err := checkCanDefineRole(CallerOf(ctx), in.Body.Role); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, accountProblem(people.SetRole(ctx, in.Body))
+		return struct{}{}, accountProblem(users.SetRole(ctx, in.Body))
 	})
 	type role struct {
 		Role user.Role `path:"role" maxLength:"64"`
@@ -70,17 +70,17 @@ func roleRoutes(s *Router) {
 		if err := checkCanDefineRole(CallerOf(ctx), in.Role); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, accountProblem(people.RemoveRole(ctx, in.Role))
+		return struct{}{}, accountProblem(users.RemoveRole(ctx, in.Role))
 	})
 }
 
 // checkCanDefineRole refuses a holder of the role, who could raise their own rights, and a visitor, whose role would
 // outlast the admission.
-func checkCanDefineRole(who *Caller, role user.Role) error {
+func checkCanDefineRole(caller *Caller, role user.Role) error {
 	switch {
-	case who.isVisitor():
+	case caller.isVisitor():
 		return Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot define roles")
-	case who.Session != nil && slices.Contains(who.Session.Account.SiteRoles(), role):
+	case caller.Session != nil && slices.Contains(caller.Session.Account.SiteRoles(), role):
 		return ownRightsProblem()
 	}
 	return nil

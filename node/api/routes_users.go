@@ -17,7 +17,7 @@ func userRoutes(s *Router) {
 	requestRoutes(s)
 	roleRoutes(s)
 	const tag = "users"
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, tag, Operation{
 		Method:  "GET",
 		Path:    RouteUsers,
@@ -25,7 +25,7 @@ func userRoutes(s *Router) {
 		Need:    user.RightPeople,
 		Summary: "Everybody who has an account here",
 	}, func(context.Context, *NoInput) ([]User, error) {
-		list, err := people.Accounts()
+		list, err := users.Accounts()
 		out := []User{}
 		for i := range list {
 			out = append(out, userOf(&list[i]))
@@ -46,20 +46,20 @@ func userRoutes(s *Router) {
 		if err := checkCanAssignRoles(CallerOf(ctx), u.Roles); err != nil {
 			return FirstPassword{}, err
 		}
-		add := people.Add
+		add := users.Add
 		if u.Sole {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
 					"an account with two separated administrator roles cannot be created from the console")
 			}
-			add = people.AddSoleOfficer
+			add = users.AddSoleOfficer
 		}
-		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles,
+		a, password, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles,
 			u.Until, u.Groups...)
 		if err != nil {
 			return FirstPassword{}, accountProblem(err)
 		}
-		return FirstPassword{userOf(&a), first}, nil
+		return FirstPassword{userOf(&a), password}, nil
 	})
 	type change struct {
 		Number uint32 `path:"number"`
@@ -73,21 +73,21 @@ func userRoutes(s *Router) {
 		Need:     user.RightUsers,
 		Summary:  "Change or stop an account",
 	}, func(ctx context.Context, in *change) (User, error) {
-		if err := checkCanManageAccount(ctx, people, in.Number, in.Body.Roles); err != nil {
+		if err := checkCanManageAccount(ctx, users, in.Number, in.Body.Roles); err != nil {
 			return User{}, err
 		}
 		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number &&
 			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
 			return User{}, ownRightsProblem()
 		}
-		c, err := buildUserChange(people, in.Number, &in.Body)
+		c, err := buildUserChange(users, in.Number, &in.Body)
 		if err != nil {
 			return User{}, accountProblem(err)
 		}
-		a, err := people.Update(ctx, in.Number, c)
+		a, err := users.Update(ctx, in.Number, c)
 		return userOf(&a), accountProblem(err)
 	})
-	type which struct {
+	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
 	Handle(s, tag, Operation{
@@ -98,19 +98,19 @@ func userRoutes(s *Router) {
 		RequesterRepeats: true,
 		Need:             user.RightUsers,
 		Summary:          "Give a new first password and take the second factors away",
-	}, func(ctx context.Context, in *which) (FirstPassword, error) {
-		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
+	}, func(ctx context.Context, in *pathNumber) (FirstPassword, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return FirstPassword{}, err
 		}
-		first, err := people.Reset(ctx, in.Number)
+		password, err := users.Reset(ctx, in.Number)
 		if err != nil {
 			return FirstPassword{}, accountProblem(err)
 		}
-		a, err := people.Account(in.Number)
+		a, err := users.Account(in.Number)
 		if CallerOf(ctx).Session == nil {
 			s.Core.OnOperatorReset(&a)
 		}
-		return FirstPassword{userOf(&a), first}, accountProblem(err)
+		return FirstPassword{userOf(&a), password}, accountProblem(err)
 	})
 	Handle(s, tag, Operation{
 		Method:           "POST",
@@ -121,11 +121,11 @@ func userRoutes(s *Router) {
 		Audited:          true,
 		Need:             user.RightUsers,
 		Summary:          "Make a link that opens a new account once, at this node",
-	}, func(ctx context.Context, in *which) (LoginLink, error) {
-		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
+	}, func(ctx context.Context, in *pathNumber) (LoginLink, error) {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return LoginLink{}, err
 		}
-		link, err := people.NewLoginLink(in.Number)
+		link, err := users.NewLoginLink(in.Number)
 		if err != nil {
 			return LoginLink{}, Problemf(CodeConflict, "", "%v", err)
 		}
@@ -137,7 +137,7 @@ func userRoutes(s *Router) {
 // userSessionRoutes registers the routes that unlock an account, and list and end its sessions.
 func userSessionRoutes(s *Router) {
 	const tag = "users"
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, tag, Operation{
 		Method:  "POST",
 		Path:    RouteUserUnlock,
@@ -145,10 +145,10 @@ func userSessionRoutes(s *Router) {
 		Need:    user.RightUsers,
 		Summary: "Open an account that was locked by failures, or because it was not used",
 	}, func(ctx context.Context, in *which) (struct{}, error) {
-		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, accountProblem(people.Unlock(ctx, in.Number))
+		return struct{}{}, accountProblem(users.Unlock(ctx, in.Number))
 	})
 	Handle(s, tag, Operation{
 		Method:  "GET",
@@ -157,7 +157,7 @@ func userSessionRoutes(s *Router) {
 		Need:    user.RightPeople,
 		Summary: "Where somebody is logged in",
 	}, func(_ context.Context, in *which) ([]Session, error) {
-		list, err := people.Sessions(in.Number)
+		list, err := users.Sessions(in.Number)
 		return sessionsOf(list, ""), accountProblem(err)
 	})
 	Handle(s, tag, Operation{
@@ -167,10 +167,10 @@ func userSessionRoutes(s *Router) {
 		Need:    user.RightUsers,
 		Summary: "Log somebody out everywhere",
 	}, func(ctx context.Context, in *which) (struct{}, error) {
-		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
+		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, accountProblem(people.EndAll(ctx, in.Number))
+		return struct{}{}, accountProblem(users.EndAll(ctx, in.Number))
 	})
 }
 
@@ -186,7 +186,7 @@ func ownRightsProblem() error {
 // directories.
 func accessRoutes(s *Router) {
 	const tag = "users"
-	people := s.Core.Users
+	users := s.Core.Users
 	Handle(s, tag, Operation{
 		Method:          "PUT",
 		Path:            RouteLoginRules,
@@ -196,7 +196,7 @@ func accessRoutes(s *Router) {
 		NeedsRecentAuth: true,
 		Summary:         "Change what is asked of passwords and logins",
 	}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
-		return struct{}{}, accountProblem(people.SetRules(ctx, in.Body))
+		return struct{}{}, accountProblem(users.SetRules(ctx, in.Body))
 	})
 	Handle(s, tag, Operation{
 		Method:  "GET",
@@ -205,7 +205,7 @@ func accessRoutes(s *Router) {
 		Need:    user.RightPeople,
 		Summary: "The groups of people",
 	}, func(context.Context, *NoInput) ([]user.Group, error) {
-		return people.Groups()
+		return users.Groups()
 	})
 	Handle(s, tag, Operation{
 		Method:   "POST",
@@ -218,7 +218,7 @@ func accessRoutes(s *Router) {
 		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
 			return struct{}{}, ownRightsProblem()
 		}
-		return struct{}{}, accountProblem(people.SetGroup(ctx, in.Body))
+		return struct{}{}, accountProblem(users.SetGroup(ctx, in.Body))
 	})
 	type group struct {
 		Name string `path:"name"`
@@ -231,7 +231,7 @@ func accessRoutes(s *Router) {
 		Approval: user.ApproveUsers,
 		Summary:  "Remove a group",
 	}, func(ctx context.Context, in *group) (struct{}, error) {
-		return struct{}{}, accountProblem(people.RemoveGroup(ctx, in.Name))
+		return struct{}{}, accountProblem(users.RemoveGroup(ctx, in.Name))
 	})
 	Handle(s, tag, Operation{
 		Method:  "GET",
@@ -240,7 +240,7 @@ func accessRoutes(s *Router) {
 		Need:    user.RightPeople,
 		Summary: "Who of the sites above may come in",
 	}, func(context.Context, *NoInput) ([]user.Admission, error) {
-		return people.Admissions()
+		return users.Admissions()
 	})
 	Handle(s, tag, Operation{
 		Method:   "POST",
@@ -257,7 +257,7 @@ func accessRoutes(s *Router) {
 		if err := checkCanAssignRoles(who, in.Body.Roles); err != nil {
 			return user.Admission{}, err
 		}
-		a, err := people.Admit(ctx, in.Body)
+		a, err := users.Admit(ctx, in.Body)
 		return a, accountProblem(err)
 	})
 	type admission struct {
@@ -270,7 +270,7 @@ func accessRoutes(s *Router) {
 		Need:    user.RightUsers,
 		Summary: "End that before its time",
 	}, func(ctx context.Context, in *admission) (struct{}, error) {
-		return struct{}{}, accountProblem(people.EndAdmission(ctx, in.ID))
+		return struct{}{}, accountProblem(users.EndAdmission(ctx, in.ID))
 	})
 	Handle(s, tag, Operation{
 		Method:  "GET",
@@ -279,7 +279,7 @@ func accessRoutes(s *Router) {
 		Need:    user.RightPeople,
 		Summary: "The LDAP server and the OpenID provider that people may come from",
 	}, func(context.Context, *NoInput) (idp.Directories, error) {
-		return people.Directories()
+		return users.Directories()
 	})
 	Handle(s, tag, Operation{
 		Method:  "PUT",
@@ -292,17 +292,17 @@ func accessRoutes(s *Router) {
 			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories",
 				"whoever configures a directory can log in as any user in it")
 		}
-		return struct{}{}, accountProblem(people.SetDirectories(ctx, in.Body))
+		return struct{}{}, accountProblem(users.SetDirectories(ctx, in.Body))
 	})
 }
 
 // buildUserChange merges the requested changes with the account's unchanged profile fields.
-func buildUserChange(people *user.Service, number uint32, u *UserChange) (user.Change, error) {
+func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Change, error) {
 	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
 	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}
-	a, err := people.Account(number)
+	a, err := users.Account(number)
 	if err != nil {
 		return c, err
 	}
@@ -361,8 +361,8 @@ func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 }
 
 // checkCanManageAccount is like checkCanAssignRoles for an existing account, and also considers its current roles.
-func checkCanManageAccount(ctx context.Context, people *user.Service, number uint32, roles []user.Role) error {
-	a, err := people.Account(number)
+func checkCanManageAccount(ctx context.Context, users *user.Service, number uint32, roles []user.Role) error {
+	a, err := users.Account(number)
 	if err != nil {
 		return accountProblem(err)
 	}

@@ -27,7 +27,7 @@ var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(sch
 
 func readSchemaTable(text string) schemaTable {
 	table := schemaTable{map[string]string{}, map[string]string{}}
-	votes := map[[2]string]int{}
+	prefixCounts := map[[2]string]int{}
 	for line := range strings.Lines(text) {
 		name, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
 		if !ok || name == "#" {
@@ -37,8 +37,8 @@ func readSchemaTable(text string) schemaTable {
 		dot := strings.LastIndex(goType, ".")
 		if prefix, ok := strings.CutSuffix(name, goType[dot+1:]); ok && dot > 0 {
 			pkg := goType[:dot]
-			votes[[2]string{pkg, prefix}]++
-			if votes[[2]string{pkg, prefix}] > votes[[2]string{pkg, table.prefixes[pkg]}] {
+			prefixCounts[[2]string{pkg, prefix}]++
+			if prefixCounts[[2]string{pkg, prefix}] > prefixCounts[[2]string{pkg, table.prefixes[pkg]}] {
 				table.prefixes[pkg] = prefix
 			}
 		}

@@ -114,7 +114,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	for _, p := range s.Restarts {
 		lines = append(lines,
 			"panicked",
-			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Part, p.Times, p.Reason))
+			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Service, p.Times, p.Reason))
 	}
 	for _, l := range s.Halted {
 		lines = append(lines,
