@@ -142,7 +142,9 @@ type Detection struct {
 	Documents  []AppliedDocument `json:"documents"`
 	Scenarios  int               `json:"scenarios"`
 	Web        bool              `json:"web"` // the web attack detector runs
-	Builtin    string            `json:"builtin" enum:"on,off,offered" doc:"built-in detection; its rules are among those counted"`
+	// Builtin is the state of built-in detection. "offered" means that the site was upgraded and nobody has decided
+	// yet. The counts above include the built-in rules.
+	Builtin string `json:"builtin" enum:"on,off,offered" doc:"built-in detection; its rules are among those counted"`
 }
 
 // AppliedDocument is a policy that this node has processed, with the outcome.
@@ -162,7 +164,7 @@ type PipelineStatus struct {
 	Records uint64 `json:"records"` // resulting alert records: first occurrences and aggregates
 	Queued  int    `json:"queued"`  // waiting for the ledger now
 	Spooled uint64 `json:"spooled"` // waiting on disk now, because there is no quorum
-	// queued only in memory because the disk accepts nothing; lost if the node stops
+	// Alerts that are queued only in memory, because the disk accepts no writes. They are lost if the node stops.
 	MemoryOnly uint64 `json:"exposed"`
 	Committed  uint64 `json:"committed"` // accepted by the ledger
 	Shed       uint64 `json:"shed"`      // dropped because the queue was full (live capture only)
@@ -288,7 +290,8 @@ type Policy struct {
 	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or the one that it interrupted
 	Hold      *PolicyAct  `json:"hold,omitempty"`    // at the answering site
 
-	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"only in the answer to issuing"`
+	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
+	// Account reports how the files were imported.
 	Account *PolicyAccount `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
 	Table   *table.Summary `json:"table,omitempty" doc:"only in the answer to issuing a table"`
 }
@@ -369,7 +372,7 @@ type AlertFilter struct {
 	Since  time.Time // by event time, inclusive
 	Until  time.Time // by event time, exclusive
 	After  string    // return only alerts after this position
-	Limit  int       // 0 = 100; at most 1 000, in the ids form 50 000
+	Limit  int       // 0 = 100; at most 1 000, or 50 000 when only IDs are listed
 }
 
 // AlertPage is one page of alerts in ledger order (oldest first). Next is the cursor of the next page, or "" at the
@@ -381,7 +384,8 @@ type AlertPage struct {
 	Unread uint64 `json:"unread,omitempty"`
 }
 
-// AlertID is the short form of an alert, used for counting. It identifies the record at every site.
+// AlertID is the short form of an alert, used for counting. It identifies the record at every site. Seq is the record's
+// position in the stream that Origin, Epoch and Class identify.
 type AlertID struct {
 	ID     string `json:"id"`
 	Origin string `json:"origin"`
@@ -390,7 +394,7 @@ type AlertID struct {
 	Seq    uint64 `json:"seq"`
 }
 
-// AlertIDPage is a page of the ids form.
+// AlertIDPage is like AlertPage, but holds only alert IDs.
 type AlertIDPage struct {
 	IDs    []AlertID `json:"ids"`
 	Next   string    `json:"next,omitempty"`

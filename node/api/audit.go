@@ -10,15 +10,16 @@ import (
 
 // AuditFilter selects audit entries.
 type AuditFilter struct {
-	Since  time.Time `query:"since"`
-	Until  time.Time `query:"until"`
-	Site   string    `query:"site" maxLength:"16" doc:"whose audit; empty: this site's and those below"`
-	Actor  string    `query:"actor" maxLength:"256" doc:"part of the actor as it is shown, or of its name"`
-	Text   string    `query:"q" maxLength:"256" doc:"part of a name, an address, the object or what was done"`
-	Topic  string    `query:"topic" enum:"notable,login,rights,policy,data,export,refused"`
-	Kind   uint16    `query:"kind" doc:"number of the command"`
-	Before uint64    `query:"before" doc:"position of the last line of the page before"`
-	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"1000"`
+	Since time.Time `query:"since"`
+	Until time.Time `query:"until"`
+	Site  string    `query:"site" maxLength:"16" doc:"whose audit; empty: this site's and those below"`
+	Actor string    `query:"actor" maxLength:"256" doc:"part of the actor as it is shown, or of its name"`
+	Text  string    `query:"q" maxLength:"256" doc:"part of a name, an address, the object or what was done"`
+	Topic string    `query:"topic" enum:"notable,login,rights,policy,data,export,refused"`
+	Kind  uint16    `query:"kind" doc:"number of the command"`
+	// Before is the paging cursor: the Position of the last entry of the previous page.
+	Before uint64 `query:"before" doc:"position of the last line of the page before"`
+	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
 // Matches reports whether an audit entry passes the filter.
@@ -92,6 +93,7 @@ type AuditProof struct {
 	Valid    bool   `json:"holds"`
 	Mismatch string `json:"fault,omitempty"` // the first inconsistency found
 	Lines    uint64 `json:"lines"`
-	GivenUp  uint64 `json:"given_up"`
-	Root     string `json:"root,omitempty"` // fingerprint of the root of trust
+	// GivenUp counts the entries that lie in gaps of the trail.
+	GivenUp uint64 `json:"given_up"`
+	Root    string `json:"root,omitempty"` // fingerprint of the root of trust
 }

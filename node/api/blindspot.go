@@ -22,7 +22,8 @@ type BlindSpot struct {
 	Detail   Wording `json:"detail"`
 	Advice   Wording `json:"advice"`
 	Count    uint64  `json:"count,omitempty" doc:"segments or sessions with the fault"`
-	Of       uint64  `json:"of,omitempty" doc:"all segments or sessions"`
+	// Of is the total out of which Count is taken.
+	Of uint64 `json:"of,omitempty" doc:"all segments or sessions"`
 }
 
 // TransformSchema implements huma.SchemaTransformer. It describes ID, which takes too many words for a doc tag.

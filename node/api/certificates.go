@@ -15,7 +15,7 @@ const (
 	RouteFactorCertificate = Prefix + "/me/factors/certificate"
 )
 
-// SM2Port is the site's certificate authority for TLCP.
+// SM2Port is the site's certificate authority for TLCP, the Chinese counterpart of TLS, which uses SM2 keys.
 type SM2Port interface {
 	SM2Root() ([]byte, error)
 	IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error)
@@ -84,7 +84,7 @@ func (ro *Router) issueClientCertificate(ctx context.Context, r TokenRequest) (T
 	if err != nil {
 		return Token{}, Problemf(CodeBadRequest, "make one with: fengsui certificate request", "%v", err)
 	}
-	// not the owner's name: TLCP sends certificates in clear text
+	// The certificate carries the token's name rather than its owner's, because TLCP sends certificates in clear text.
 	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days))
 	if err != nil {
 		return Token{}, err

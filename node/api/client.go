@@ -467,6 +467,7 @@ func (c *Client) Do(ctx context.Context, method, path string, in any) error {
 	return err
 }
 
+// File sends a GET request and returns the raw response body.
 func (c *Client) File(ctx context.Context, route string, v url.Values) ([]byte, error) {
 	res, err := c.Send(ctx, http.MethodGet, route, v, nil)
 	if err != nil {

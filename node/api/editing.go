@@ -12,19 +12,24 @@ const CodeShrinks Code = "shrinks"
 
 // PolicySite is one target site's state for the newest version of a policy.
 type PolicySite struct {
-	Site   string    `json:"site"`
-	State  string    `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
-	Holds  uint64    `json:"holds,omitempty" doc:"the version that it last told was in force"`
-	Reason string    `json:"reason,omitempty"`
-	At     time.Time `json:"at,omitzero" doc:"of its last word, by its own clock; when unknown, since then"`
+	Site  string `json:"site"`
+	State string `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
+	// Holds is the version that the site last reported as in force.
+	Holds  uint64 `json:"holds,omitempty" doc:"the version that it last told was in force"`
+	Reason string `json:"reason,omitempty"`
+	// At is the time of the site's last report, by its own clock. In the state "unknown", it is when that state began.
+	At time.Time `json:"at,omitzero" doc:"of its last word, by its own clock; when unknown, since then"`
 
-	Name     string    `json:"name,omitempty"`
+	Name string `json:"name,omitempty"`
+	// Wave is the roll-out wave that includes the site, counted from 1.
 	Wave     int       `json:"wave,omitempty" doc:"from 1"`
 	Received time.Time `json:"received,omitzero"`
 	Health   string    `json:"health,omitempty" doc:"the site's state, as in the topology"`
 }
 
-// PolicyChanges is the difference between two versions of a policy.
+// PolicyChanges is the difference between two versions of a policy, or between a version and a draft that has not been
+// issued. From is 0 if there is no earlier version, and To is 0 for a draft. A doc tag of the form "of X" marks a field
+// that is set only for X.
 type PolicyChanges struct {
 	From     uint64         `json:"from" doc:"0: from nothing"`
 	To       uint64         `json:"to" doc:"0: to a draft"`
@@ -38,7 +43,9 @@ type PolicyChanges struct {
 	Removed  int            `json:"removed"`
 	Changes  []PolicyChange `json:"changes" doc:"the first 500"`
 	Mistakes []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
-	Covers   *Coverage      `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
+	// Covers is set if a block list would cut off home networks or registered assets. Clients should ask the user to
+	// confirm before issuing it.
+	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
 	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
 	Refusal string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
@@ -53,6 +60,8 @@ type PolicyChange struct {
 	Old  string `json:"old,omitempty"`
 	New  string `json:"new,omitempty"`
 
+	// For a draft of a list, HeldBy names the lists that contain this entry regardless of this line, and HeldAt the
+	// sites at which they do. An empty HeldAt means all of the draft's target sites.
 	HeldBy []string `json:"held_by,omitempty" doc:"of a draft of a list: the lists, as ISSUER/NAME, that hold the entry whether or not this line is there"`
 	HeldAt []string `json:"held_at,omitempty" doc:"the sites where they do; absent: all that the draft is meant for"`
 }
@@ -95,7 +104,8 @@ type CoveredNetwork struct {
 type RollbackRequest struct {
 	To       uint64 `json:"to,omitempty" doc:"absent: the last version that differs from the newest"`
 	Replaces uint64 `json:"replaces,omitempty" doc:"refuse unless this is the newest version"`
-	Shrink   bool   `json:"shrink,omitempty" doc:"losing half of the entries or more is meant"`
+	// Shrink confirms the loss of half or more of the entries.
+	Shrink bool `json:"shrink,omitempty" doc:"losing half of the entries or more is meant"`
 }
 
 // RuleFilter selects rules.
@@ -107,6 +117,7 @@ type RuleFilter struct {
 
 // RuleList is the result of a search in this site's rule sets.
 type RuleList struct {
+	// Total counts all enabled rules, whether or not they match the search.
 	Total int           `json:"total" doc:"rules that are switched on, found or not"`
 	On    int           `json:"on"`
 	Off   int           `json:"off"`
@@ -126,11 +137,13 @@ type TrafficRule struct {
 	Off      bool                `json:"off" doc:"commented out, or disabled by an override"`
 	Text     string              `json:"text" doc:"as its set has it"`
 
-	Commented bool           `json:"commented,omitempty" doc:"in its set"`
-	Builtin   bool           `json:"builtin,omitempty"`
-	Group     string         `json:"group,omitempty" doc:"the file that it came from"`
-	Class     string         `json:"class,omitempty"`
-	Silent    bool           `json:"silent,omitempty" doc:"it is off, and runs without alerts for the flowbits that it sets"`
+	Commented bool   `json:"commented,omitempty" doc:"in its set"`
+	Builtin   bool   `json:"builtin,omitempty"`
+	Group     string `json:"group,omitempty" doc:"the file that it came from"`
+	Class     string `json:"class,omitempty"`
+	// Silent marks a disabled rule that still runs, without alerting, because it sets flowbits.
+	Silent bool `json:"silent,omitempty" doc:"it is off, and runs without alerts for the flowbits that it sets"`
+	// Overrides lists the local changes that apply to the rule.
 	Overrides []RuleOverride `json:"overrides,omitempty" doc:"those that decide about it"`
 }
 
@@ -142,6 +155,7 @@ type RuleDraft struct {
 // RuleEdit adds or replaces a rule in one of this site's rule sets, and issues the result as the set's next version.
 type RuleEdit struct {
 	RuleDraft
+	// Name is the rule set, which is created if it does not exist.
 	Name     string `json:"name" minLength:"1" doc:"of the rule set; it is begun if there is none"`
 	SID      uint32 `json:"sid,omitempty" doc:"of the rule that it replaces; absent: it is new"`
 	Off      bool   `json:"off,omitempty"`
@@ -166,16 +180,20 @@ type TrialRequest struct {
 
 // Trial is the result of testing a rule against a capture.
 type Trial struct {
-	Packets uint64        `json:"packets"`
+	Packets uint64 `json:"packets"`
+	// Checks counts how often the prefilter selected the rule for evaluation, and Time is the time spent evaluating it.
 	Checks  uint64        `json:"checks" doc:"times the prefilter brought the rule up"`
 	Matches uint64        `json:"matches"`
 	Time    time.Duration `json:"time_ns" doc:"spent judging it"`
-	Cut     bool          `json:"cut" doc:"a bound was reached: not everything was tried or listed"`
-	Hits    []TrialHit    `json:"hits"`
-	Miss    string        `json:"miss,omitempty" doc:"without a match: what did not hold where it came closest"`
+	// Cut is set if a limit truncated the test or the list of hits.
+	Cut  bool       `json:"cut" doc:"a bound was reached: not everything was tried or listed"`
+	Hits []TrialHit `json:"hits"`
+	// If nothing matched, Miss describes the condition that failed in the closest attempt.
+	Miss string `json:"miss,omitempty" doc:"without a match: what did not hold where it came closest"`
 }
 
-// TrialHit is a place where the draft, the previous rule, or both matched.
+// TrialHit is a place in the capture where a rule matched. Lead and Trail are the bytes before and after the match.
+// Before is set if the previous rule matched there, and Draft if the draft did.
 type TrialHit struct {
 	Packet  uint64 `json:"packet"`
 	Src     string `json:"src"`

@@ -11,16 +11,20 @@ type PlacedAlert struct {
 
 // AlertEvidence is the evidence stored by the node that raised an alert.
 type AlertEvidence struct {
+	// Rule is the current text of the rule on that node.
 	Rule    string        `json:"rule,omitempty" doc:"as it is written there now"`
 	Hits    []EvidenceHit `json:"hits,omitempty" doc:"where the rule matches when it is tried on the packets again"`
 	Capture []byte        `json:"capture,omitempty" doc:"the packets, as pcapng"`
 	Packets [2]uint64     `json:"packets" doc:"in the capture: from the client, from the server"`
-	Bytes   [2]uint64     `json:"bytes" doc:"the same, on the wire"`
-	Span    time.Duration `json:"span_ns"`
-	Events  []Event       `json:"events,omitempty" doc:"that the alert rests on, masked as in any answer of that site"`
+	// Bytes is the size of those packets on the wire, per direction.
+	Bytes [2]uint64     `json:"bytes" doc:"the same, on the wire"`
+	Span  time.Duration `json:"span_ns"`
+	// Events are the events that caused the alert, with personal data masked as in any query result of that site.
+	Events []Event `json:"events,omitempty" doc:"that the alert rests on, masked as in any answer of that site"`
 }
 
-// EvidenceHit holds the bytes that one option of a rule matched.
+// EvidenceHit holds the bytes that one option of a rule matched. Data is an excerpt around the match that begins at
+// Offset in the buffer. From and To locate the match within Data.
 type EvidenceHit struct {
 	Option string `json:"option"`
 	Buffer string `json:"buffer"`

@@ -86,7 +86,8 @@ func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 	return checker.checkValue(declared.Content[jsonType].Schema, value)
 }
 
-// bodyChecker follows a body's schema, so that it leaves free-form maps alone: their keys are data.
+// bodyChecker checks the time ranges and names in a JSON body. It follows the body's schema, so that it skips free-form
+// maps, whose keys are data.
 type bodyChecker struct {
 	schemas    huma.Registry
 	checkNames bool
@@ -132,7 +133,8 @@ func (c bodyChecker) checkObject(schema *huma.Schema, object *fastjson.Value) *P
 	return problem
 }
 
-// checkSingleLine tolerates white space around the text, which pasting often brings along.
+// checkSingleLine refuses text that contains control characters. It tolerates white space around the text, which is
+// common in pasted values.
 func checkSingleLine(field, text string) *Problem {
 	if !strings.ContainsFunc(strings.TrimSpace(text), textformat.IsControl) {
 		return nil

@@ -83,6 +83,7 @@ type bufferedBody struct {
 	content []byte
 }
 
+// readBody reads the request body into memory within the operation's size and time limits, and checks it if it is JSON.
 func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Problem {
 	if r.ContentLength == 0 {
 		return nil
@@ -137,6 +138,7 @@ type jsonWalk struct {
 	values int
 }
 
+// walkValue consumes one JSON value with everything nested in it. It enforces the limits and rejects duplicate members.
 func (w *jsonWalk) walkValue(depth int) error {
 	first, err := w.Token()
 	opening, nested := first.(json.Delim)
@@ -278,10 +280,12 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 		return nil
 	case c.Session.Locked && !o.AllowLocked:
 		return Problemf(CodeLocked, "enter the password or a one-time code", "the session was idle for too long")
+	// An API token has only the rights listed for it, and cannot manage its owner's account.
 	case c.Session.Token != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.Token)
 	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
+	// The account still has mandatory setup steps.
 	case len(c.Session.Todo) > 0:
 		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0],
 			"set your own password and a second factor first")

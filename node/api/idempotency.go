@@ -84,6 +84,8 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
 	defer cancel()
+	// There are two exceptions: a long-running call ends when its caller disconnects, and every call ends when the
+	// server shuts down.
 	stop := context.AfterFunc(ctx.Context(), func() {
 		if OperationOf(ctx).LongRunning || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
 			cancel()
@@ -112,7 +114,8 @@ type attempt struct {
 // size returns the approximate memory use of a finished attempt, in bytes.
 func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
-// begin returns the attempt for a key, and whether it is new and must be run by the caller.
+// begin returns the attempt for a key, and whether it is new and must be run by the caller. It first evicts the
+// responses that are too old or exceed the memory limit.
 func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()

@@ -54,21 +54,27 @@ type Diagnosis struct {
 	Certificates []Expiry  `json:"certificates"`
 	Backups      []Backup  `json:"backups" doc:"the last made by this node, the newest first"`
 
+	// Modules has one finding for each of the seven functional modules that the standard T/DSAG 003 defines:
+	// collection, storage, bus, analysis, display, threat intelligence and management.
 	Modules []Finding `json:"modules,omitempty" doc:"the same node under the seven modules of T/DSAG 003 §5.1"`
 }
 
 // Vitals is one node's report on its machine.
 type Vitals struct {
-	Node        string        `json:"node"`
-	Version     string        `json:"version"`
-	CPU         float64       `json:"cpu" doc:"percent of the machine in use"`
-	Memory      float64       `json:"memory" doc:"percent of the machine in use"`
-	DiskUsed    uint64        `json:"disk_used_bytes"`
-	DiskFree    uint64        `json:"disk_free_bytes"`
-	Clock       time.Time     `json:"clock"`
-	Offset      time.Duration `json:"offset_ns" doc:"of that clock from the answering node's, at least"`
-	Certificate time.Time     `json:"certificate" doc:"ends"`
-	Backup      time.Time     `json:"backup,omitzero" doc:"the last that it made"`
+	Node     string    `json:"node"`
+	Version  string    `json:"version"`
+	CPU      float64   `json:"cpu" doc:"percent of the machine in use"`
+	Memory   float64   `json:"memory" doc:"percent of the machine in use"`
+	DiskUsed uint64    `json:"disk_used_bytes"`
+	DiskFree uint64    `json:"disk_free_bytes"`
+	Clock    time.Time `json:"clock"`
+	// Offset is Clock minus the answering node's clock. It excludes the part that the round trip could explain, so its
+	// magnitude is a lower bound.
+	Offset time.Duration `json:"offset_ns" doc:"of that clock from the answering node's, at least"`
+	// Certificate is the expiry time of the node's certificate.
+	Certificate time.Time `json:"certificate" doc:"ends"`
+	// Backup is the time of the node's latest backup.
+	Backup time.Time `json:"backup,omitzero" doc:"the last that it made"`
 
 	ClockTrusted  bool          `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`
 	Captures      []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
@@ -93,7 +99,8 @@ type CaptureLink struct {
 type Stored struct {
 	Kind  string `json:"kind" enum:"ledger,archive,store,waiting,evidence"`
 	Bytes uint64 `json:"bytes"`
-	Days  int    `json:"days,omitempty" doc:"it is kept at least"`
+	// Days is the minimum retention period.
+	Days int `json:"days,omitempty" doc:"it is kept at least"`
 }
 
 // Expiry is the expiry time of a certificate.
@@ -122,10 +129,13 @@ type Standard struct {
 
 // Clause is one requirement of a standard. It is met when all its findings are met.
 type Clause struct {
-	Number   string    `json:"number"`
-	Demand   Wording   `json:"demand" doc:"in short, not the standard's own words"`
-	State    string    `json:"state" enum:"met,unknown,missing"`
-	Hardware bool      `json:"hardware,omitempty" doc:"keys in software cannot meet it"`
+	Number string `json:"number"`
+	// Demand summarizes the requirement.
+	Demand Wording `json:"demand" doc:"in short, not the standard's own words"`
+	State  string  `json:"state" enum:"met,unknown,missing"`
+	// Hardware is set if the clause requires a hardware cryptographic module.
+	Hardware bool `json:"hardware,omitempty" doc:"keys in software cannot meet it"`
+	// Findings are sorted worst first, so the first one determines State.
 	Findings []Finding `json:"findings" doc:"the one that decides first"`
 }
 
@@ -152,27 +162,32 @@ type Feeds struct {
 
 // Feed is a capture source, one sender of a log input, or an input that has no senders yet.
 type Feed struct {
-	ID        string       `json:"id"`
-	Kind      string       `json:"kind" doc:"capture, or the type of the input"`
-	Name      string       `json:"name"`
-	Asset     string       `json:"asset,omitempty"`
-	Input     string       `json:"input,omitempty"`
-	Zone      string       `json:"zone,omitempty" doc:"of a sender, by its address"`
-	State     string       `json:"state" enum:"well,losing,silent,failed,waiting,done"`
-	Error     string       `json:"error,omitempty"`
-	Last      time.Time    `json:"last,omitzero" doc:"when something came"`
-	Rate      float64      `json:"rate" doc:"packets or lines a second, over the last minute"`
-	Total     FeedSample   `json:"total"`
-	Samples   []FeedSample `json:"samples,omitempty" doc:"only of the feed asked for"`
-	Malformed []Malformed  `json:"malformed,omitempty" doc:"without what was sent"`
+	ID    string `json:"id"`
+	Kind  string `json:"kind" doc:"capture, or the type of the input"`
+	Name  string `json:"name"`
+	Asset string `json:"asset,omitempty"`
+	Input string `json:"input,omitempty"`
+	Zone  string `json:"zone,omitempty" doc:"of a sender, by its address"`
+	// State is "well" for a healthy feed, "losing" if it has lost data in the last minute, and "silent" if nothing has
+	// arrived for too long.
+	State   string       `json:"state" enum:"well,losing,silent,failed,waiting,done"`
+	Error   string       `json:"error,omitempty"`
+	Last    time.Time    `json:"last,omitzero" doc:"when something came"`
+	Rate    float64      `json:"rate" doc:"packets or lines a second, over the last minute"`
+	Total   FeedSample   `json:"total"`
+	Samples []FeedSample `json:"samples,omitempty" doc:"only of the feed asked for"`
+	// Malformed lists the kinds of invalid input, without samples of their content.
+	Malformed []Malformed `json:"malformed,omitempty" doc:"without what was sent"`
 }
 
 // FeedSample counts packets or lines: received = read + unread + lost.
 type FeedSample struct {
-	At     time.Time `json:"at"`
-	Read   uint64    `json:"read"`
-	Unread uint64    `json:"unread" doc:"kept, but no mapping pack knew them"`
-	Lost   uint64    `json:"lost"`
+	At   time.Time `json:"at"`
+	Read uint64    `json:"read"`
+	// Unread counts lines that were stored unparsed, because no mapping pack (a set of log parsing rules) recognized
+	// them.
+	Unread uint64 `json:"unread" doc:"kept, but no mapping pack knew them"`
+	Lost   uint64 `json:"lost"`
 }
 
 // LimitStatus reports how much of a limit is used.

@@ -2,8 +2,8 @@ package api
 
 import "time"
 
-// Balance is the reconciliation of one origin's stream of one class at this site: produced = delivered + shed +
-// pending.
+// Balance is the reconciliation of one stream at this site: produced = delivered + shed + pending. A stream is the
+// sequence of records of one class that one site, the origin, produced in one epoch.
 type Balance struct {
 	Origin   string `json:"origin"`
 	Epoch    uint32 `json:"epoch"`

@@ -114,6 +114,7 @@ func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.R
 
 func convertLegacyParams(u *url.URL, q url.Values) error {
 	for name := range q {
+		// The first release ignored empty parameters, and took any value but "true" as false for the two booleans.
 		if v := q.Get(name); v == "" || (name == "newest" || name == "wait") && v != "true" {
 			q.Del(name)
 		}
@@ -183,8 +184,8 @@ func (l legacyRoute) convertBody(r *http.Request) error {
 	return err
 }
 
-// convertLegacyPolicy disables the checks before signing, which the first release did not have. Each node reports
-// whether it could apply the policy.
+// convertLegacyPolicy disables the checks before signing, which the first release did not have: it allows an empty
+// policy, one that shrinks, and one that this node would refuse. Each node reports whether it could apply the policy.
 func convertLegacyPolicy(body object) error {
 	body["empty"] = true
 	body["shrink"] = true

@@ -23,18 +23,21 @@ type SkippedRules struct {
 
 // RuleOverride is one local change to rules. It survives updates of those rules.
 type RuleOverride struct {
-	Issuer   string `json:"issuer"`
-	Name     string `json:"name" doc:"of its policy"`
+	Issuer string `json:"issuer"`
+	Name   string `json:"name" doc:"of its policy"`
+	// Text is the override as written in the policy.
 	Text     string `json:"text" doc:"as it stands there"`
 	Action   string `json:"action" enum:"disable,enable,level,threshold,modify,classification"`
 	Selector string `json:"selector"`
 	Value    string `json:"value,omitempty" doc:"the level, the threshold, the pattern, or a class's description and priority"`
 	With     string `json:"with,omitempty" doc:"what replaces the pattern"`
 	Note     string `json:"note,omitempty"`
-	Matched  int    `json:"matched" doc:"rules of this site that it selects"`
-	Kept     int    `json:"kept,omitempty" doc:"of these, disabled ones that run without alerts because other rules need them"`
-	Failed   int    `json:"failed,omitempty" doc:"of these, left as they were because the engine would refuse them"`
-	Reason   string `json:"reason,omitempty" doc:"for the first that failed"`
+	// Matched counts this site's rules that the override selects. Kept and Failed count subsets of them, and Reason
+	// explains the first failure.
+	Matched int    `json:"matched" doc:"rules of this site that it selects"`
+	Kept    int    `json:"kept,omitempty" doc:"of these, disabled ones that run without alerts because other rules need them"`
+	Failed  int    `json:"failed,omitempty" doc:"of these, left as they were because the engine would refuse them"`
+	Reason  string `json:"reason,omitempty" doc:"for the first that failed"`
 }
 
 // OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the

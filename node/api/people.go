@@ -56,7 +56,8 @@ type LoginWays struct {
 // Ticket identifies a login in progress.
 type Ticket struct {
 	Ticket string `json:"ticket" maxLength:"64"`
-	URL    string `json:"url,omitempty" doc:"where it goes on"`
+	// URL is the OpenID provider's page at which the login continues.
+	URL string `json:"url,omitempty" doc:"where it goes on"`
 }
 
 // ProviderReturn holds the parameters that a browser brings back from the OpenID provider, and the ticket that the
@@ -87,8 +88,9 @@ type Challenge struct {
 type PasskeyAnswer struct {
 	Challenge  string `json:"challenge" maxLength:"64"`
 	Credential string `json:"credential" maxLength:"32768" doc:"the PublicKeyCredential as JSON"`
-	Ticket     string `json:"ticket,omitempty" maxLength:"64" doc:"of a login"`
-	Name       string `json:"name,omitempty" maxLength:"64" doc:"of a new key"`
+	// Ticket is set during a login, and Name when a new passkey is registered.
+	Ticket string `json:"ticket,omitempty" maxLength:"64" doc:"of a login"`
+	Name   string `json:"name,omitempty" maxLength:"64" doc:"of a new key"`
 }
 
 // OwnAlerts is one page of the alerts about a unit's networks and assets, the newest first.
@@ -172,7 +174,8 @@ type NewPassword struct {
 	New string `json:"new" maxLength:"256"`
 }
 
-// FactorOffer is a factor to be bound with its first code.
+// FactorOffer is a new TOTP secret. The node generates it, and the user sends it back with a first valid code to
+// register it as a second factor.
 type FactorOffer struct {
 	Kind   string `json:"kind" enum:"totp,totp-sm3"`
 	URL    string `json:"url,omitempty"`
@@ -181,7 +184,7 @@ type FactorOffer struct {
 	Code   string `json:"code,omitempty" maxLength:"16"`
 }
 
-// RecoveryCodes are shown once.
+// RecoveryCodes are one-time codes that can replace a second factor. They are shown only once.
 type RecoveryCodes struct {
 	Codes []string `json:"codes"`
 }
@@ -238,13 +241,16 @@ type User struct {
 	Unused   bool        `json:"unused"`           // locked because it has not been used for too long
 	Made     time.Time   `json:"made"`
 	Until    time.Time   `json:"until,omitzero"`
-	Stopped  string      `json:"stopped,omitempty"`
-	Locked   time.Time   `json:"locked,omitzero"`
-	Fresh    bool        `json:"fresh"`
-	Factors  []Factor    `json:"factors"`
-	Seen     time.Time   `json:"seen,omitzero"`
-	From     string      `json:"from,omitempty"`
-	Sessions int         `json:"sessions"`
+	// Stopped is the reason why the account is disabled, or "" if it is enabled.
+	Stopped string `json:"stopped,omitempty"`
+	// Locked is the time until which the account is locked.
+	Locked time.Time `json:"locked,omitzero"`
+	// Fresh is set if the password must be changed before anything else.
+	Fresh    bool      `json:"fresh"`
+	Factors  []Factor  `json:"factors"`
+	Seen     time.Time `json:"seen,omitzero"`
+	From     string    `json:"from,omitempty"`
+	Sessions int       `json:"sessions"`
 }
 
 // NewUser describes an account to create.
@@ -256,11 +262,13 @@ type NewUser struct {
 	Roles    []user.Role `json:"roles,omitempty"`
 	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
 	Until    time.Time   `json:"until,omitzero"`
-	Sole     bool        `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
+	// Sole creates the account of a site that has only one officer. It gets all the roles that the tag lists.
+	Sole bool `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
 // UserChange lists changes to an account. Omitted fields stay unchanged.
 type UserChange struct {
+	// Revision, if set, must be the account's current revision.
 	Revision uint32      `json:"revision,omitempty" doc:"the one that was looked at; refused when there is a newer one"`
 	FullName *string     `json:"full,omitempty" maxLength:"128"`
 	Unit     *string     `json:"unit,omitempty" maxLength:"256"`
@@ -268,7 +276,8 @@ type UserChange struct {
 	Roles    []user.Role `json:"roles,omitzero"`
 	Groups   []string    `json:"groups,omitzero" maxItems:"32"`
 	Until    *time.Time  `json:"until,omitempty"`
-	Stopped  *string     `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
+	// Stopped disables the account and gives the reason. An empty string enables it.
+	Stopped *string `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
 }
 
 // FirstPassword is shown once, and has to be changed at the first login.
@@ -285,6 +294,7 @@ type RoleList struct {
 	Bounds          []user.Bound         `json:"bounds"`
 	ApprovalClasses []user.ApprovalClass `json:"matters"` // classes of action that can require an approver
 
+	// SiteRights lists the rights that a custom role may have.
 	SiteRights []user.Right `json:"site_rights,omitempty" doc:"those that a role of the site's own may have"`
 }
 
@@ -325,7 +335,7 @@ func (c *Client) RemoveGroup(ctx context.Context, name string) error {
 	return err
 }
 
-// Admissions lists the admissions of users from the sites above.
+// Admissions lists the grants that let users of the sites above log in at this site.
 func (c *Client) Admissions(ctx context.Context) ([]user.Admission, error) {
 	return Get[[]user.Admission](ctx, c, RouteAdmissions, nil)
 }

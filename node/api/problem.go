@@ -235,7 +235,7 @@ func LedgerProblem(err error) error {
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", readOnly)
 	}
 	var wireErr *wire.Error
-	// Router.Problem converts these
+	// Other errors, including those about idempotency, are left for Router.Problem to convert.
 	if !errors.As(err, &wireErr) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) {
 		return err
 	}

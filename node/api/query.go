@@ -21,7 +21,8 @@ type QueryRequest struct {
 	Step time.Duration `json:"step_ns,omitempty" minimum:"0"`
 	// where steps begin, after midnight UTC; east of Greenwich it is negative
 	Offset time.Duration `json:"offset_ns,omitempty"`
-	Reason string        `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
+	// Reason is recorded in the audit trail with the user and the query.
+	Reason string `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
 
 	Strict bool `json:"strict,omitempty" doc:"fail with the code incomplete unless every site answers in full"`
 }
@@ -78,6 +79,8 @@ type SiteAnswer struct {
 
 	TimedOut bool `json:"timed_out,omitempty" doc:"the deadline ended its search"`
 
+	// FromCopy is set if this site's alerts were searched in the answering site's copy of them. CopyRows is the part of
+	// Rows that came from the copy.
 	FromCopy bool   `json:"from_copy,omitempty" doc:"the answering site's copy of its alerts stood in: it is offline or late, or lost them in a restore"`
 	CopyRows uint64 `json:"copy_rows,omitempty" doc:"those of rows that came from the copy"`
 }

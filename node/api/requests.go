@@ -65,6 +65,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		From:      caller.From.String(),
 		Fetch:     o.RequesterRepeats,
 	}
+	// If this call has been approved, use up the approval. Otherwise file a request for it.
 	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), caller.Session.Account.Number, call)
 	if err == nil && !agreed {
 		err = Problemf(CodeApprovalPending, "wait for a security administrator to approve or decline within a day",
@@ -190,6 +191,8 @@ func requestRoutes(s *Router) {
 		Number uint32 `path:"number"`
 		Body   Remark
 	}
+	// Register one route for each state transition. "explain" only adds the requester's reason, so the request keeps
+	// waiting.
 	for _, transition := range []struct {
 		verb string
 		to   approval.State
@@ -227,6 +230,7 @@ func requestRoutes(s *Router) {
 			if err == nil {
 				err = s.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
+			// The node makes the call now, unless the requester has to repeat it.
 			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
 				err = s.executeApproved(ctx, &r)
 			}
@@ -249,6 +253,7 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 	}
 	out := ro.requestOf(r)
 	call, err := ro.Core.Requests.Call(number)
+	// If the call concerns an account, turn its path into the audit form "user NUMBER" and resolve that to a name.
 	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/",
 		"user ", 1))
 	return out, accountProblem(err)

@@ -9,32 +9,41 @@ import (
 // PolicyTerms define where and when a policy is in force, and which other policies it needs. A site must match every
 // given selector, including the targets.
 type PolicyTerms struct {
-	Tiers   []string  `json:"tiers,omitempty" maxItems:"3" enum:"province,city,county"`
-	Labels  []string  `json:"labels,omitempty" maxItems:"16" doc:"the sites that have one of them when it is signed"`
+	Tiers []string `json:"tiers,omitempty" maxItems:"3" enum:"province,city,county"`
+	// Labels selects the sites that have one of these labels when the policy is signed.
+	Labels []string `json:"labels,omitempty" maxItems:"16" doc:"the sites that have one of them when it is signed"`
+	// Binding limits what sites below may do. No site may hold back a "mandatory" policy. A "default" policy is
+	// replaced by a policy of the same name from a nearer site.
 	Binding string    `json:"binding,omitempty" enum:",mandatory,default" doc:"mandatory: no site may hold it; default: a nearer site's own of the same name replaces it"`
 	From    time.Time `json:"from,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
 	Needs   []string  `json:"needs,omitempty" maxItems:"16" doc:"KIND/NAME of documents that a node puts into force first"`
 }
 
-// RolloutPlan issues a version in waves: first the canaries, then each share, then all sites.
+// RolloutPlan issues a version in waves: first to the canary sites, then to each of the percentages of sites in Shares,
+// then to all sites.
 type RolloutPlan struct {
-	Canaries  []string           `json:"canaries,omitempty" maxItems:"1024" doc:"site codes, each meaning that site alone, or labels"`
-	Shares    []int              `json:"shares,omitempty" maxItems:"6" doc:"per cent of all sites, ascending"`
-	Watch     time.Duration      `json:"watch_ns,omitempty" doc:"for how long each wave has to be well; absent: 5 minutes"`
+	Canaries []string `json:"canaries,omitempty" maxItems:"1024" doc:"site codes, each meaning that site alone, or labels"`
+	Shares   []int    `json:"shares,omitempty" maxItems:"6" doc:"per cent of all sites, ascending"`
+	// Watch is how long each wave must stay healthy before the next begins.
+	Watch time.Duration `json:"watch_ns,omitempty" doc:"for how long each wave has to be well; absent: 5 minutes"`
+	// Limits holds the thresholds of the health gate. The tag gives each key with its unit and default: a multiple of
+	// the usual value, percentage points, or a number of sites.
 	Limits    map[string]float64 `json:"limits,omitempty" doc:"alerts (times the usual, 3), drops (points, 0.1), cpu (points, 10), refused (sites, 0), ailing (sites, 0)"`
 	OnFailure string             `json:"on_failure,omitempty" enum:",pause,rollback"`
 }
 
 // Rollout is the progress of a version's roll-out.
 type Rollout struct {
-	Version   uint64        `json:"version"`
+	Version uint64 `json:"version"`
+	// Base is the version in force at the sites that the roll-out has not reached, or 0 if there is none.
 	Base      uint64        `json:"base" doc:"in force where it has not arrived; 0: nothing"`
 	State     string        `json:"state" enum:"running,paused,finished,rolled-back,replaced"`
 	Waves     []RolloutWave `json:"waves"`
 	Watch     time.Duration `json:"watch_ns"`
 	OnFailure string        `json:"on_failure" enum:"pause,rollback"`
-	Gate      []GateReading `json:"gate" doc:"when a wave last passed or failed"`
+	// Gate holds the health measurements from the last time that a wave passed or failed.
+	Gate []GateReading `json:"gate" doc:"when a wave last passed or failed"`
 }
 
 // RolloutWave is one wave. PolicySite.Wave assigns sites to it.
@@ -46,10 +55,11 @@ type RolloutWave struct {
 
 // GateReading is one measurement of a wave's health gate. The gate fails when the value exceeds the limit.
 type GateReading struct {
-	Measure string   `json:"measure" enum:"alerts,drops,cpu,refused,ailing,stalled"`
-	Value   float64  `json:"value"`
-	Limit   float64  `json:"limit"`
-	Sites   []string `json:"sites,omitempty" doc:"to blame"`
+	Measure string  `json:"measure" enum:"alerts,drops,cpu,refused,ailing,stalled"`
+	Value   float64 `json:"value"`
+	Limit   float64 `json:"limit"`
+	// Sites lists the sites responsible for the value.
+	Sites []string `json:"sites,omitempty" doc:"to blame"`
 }
 
 // PolicyCheckRequest requests that the target sites evaluate a policy, without signing it.
@@ -68,16 +78,17 @@ type PolicyCheck struct {
 
 // SiteCheck is the predicted effect of a policy at one site.
 type SiteCheck struct {
-	Site   string  `json:"site"`
-	State  string  `json:"state" enum:"accepts,refuses,holds,unknown"`
-	Reason string  `json:"reason,omitempty"`
-	Wave   int     `json:"wave,omitempty" doc:"from 1"`
+	Site   string `json:"site"`
+	State  string `json:"state" enum:"accepts,refuses,holds,unknown"`
+	Reason string `json:"reason,omitempty"`
+	Wave   int    `json:"wave,omitempty" doc:"from 1"`
+	// Cost is the number of evaluation steps per packet, over all of the site's rule sets.
 	Cost   uint64  `json:"cost,omitempty" doc:"steps a packet, of all its rule sets together"`
 	DryRun *DryRun `json:"dry_run,omitempty"`
 }
 
 // DryRun counts the alerts in a sample of traffic, before repeats are aggregated. For a block list it counts the
-// dropped packets.
+// dropped packets. Before is the count under the current policies, and After the count with the draft.
 type DryRun struct {
 	Packets uint64      `json:"packets"`
 	Before  uint64      `json:"before" doc:"by what is in force"`
@@ -104,18 +115,22 @@ type DriftFinding struct {
 	Site     string `json:"site"`
 	Node     string `json:"node,omitempty"`
 	Document string `json:"document,omitempty"`
-	Finding  string `json:"finding" enum:"untrue,behind,stray,unknown" doc:"untrue: it has reported otherwise; stray: it runs what is not meant for it; unknown: it did not answer"`
-	Detail   string `json:"detail"`
+	// Finding is "untrue" if the node runs something other than it reported earlier, and "stray" if it runs a policy
+	// that does not target it.
+	Finding string `json:"finding" enum:"untrue,behind,stray,unknown" doc:"untrue: it has reported otherwise; stray: it runs what is not meant for it; unknown: it did not answer"`
+	Detail  string `json:"detail"`
 }
 
-// PolicyAct holds the parameters of an action on a policy, such as a hold or a release.
+// PolicyAct holds the parameters of an action on a policy, such as a hold, which keeps a site on one version, or the
+// release of a hold. For a hold, Version is the version to keep (by default the one in force) and Why is shown to the
+// issuer. Other actions are refused unless Version is the newest.
 type PolicyAct struct {
 	Issuer  string `json:"issuer,omitempty" doc:"hold, release: needed where several sites issued one of that name"`
 	Version uint64 `json:"version,omitempty" doc:"hold: the one to stay on, absent: the one in force; otherwise: refuse unless this is the newest"`
 	Why     string `json:"why,omitempty" maxLength:"300" doc:"hold: the issuer reads it"`
 }
 
-// PolicyLabel assigns a label to a set of sites.
+// PolicyLabel assigns a label to a set of sites. An empty set deletes the label.
 type PolicyLabel struct {
 	Label string   `json:"label" minLength:"1" maxLength:"40"`
 	Sites []string `json:"sites,omitempty" maxItems:"1024" doc:"none: the label is forgotten"`

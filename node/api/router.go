@@ -107,6 +107,7 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 	router := newRouter(mux, core, log, routes)
 	mux.Handle("GET "+RouteMetrics, router.metricsHandler())
 	mux.Handle("GET "+RouteDocument, router.documentHandler())
+	// No route matched. Try the other methods to distinguish a wrong method from an unknown path.
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
 			other := r.Clone(r.Context())
@@ -175,6 +176,7 @@ type Operation struct {
 // MetaOperation is the key of the *Operation in a huma operation's metadata.
 const MetaOperation = "operation"
 
+// Describe converts o to a huma operation, listed under tag in the OpenAPI document.
 func (o Operation) Describe(tag string) huma.Operation {
 	out := huma.Operation{
 		Method:          o.Method,
@@ -267,8 +269,8 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	return Problemf(CodeInternal, "", "%v", err)
 }
 
-// limitDuration is middleware that applies callTimeout to every call that is not marked Waits. The timeout covers the
-// longest wait of such calls.
+// limitDuration is middleware that applies callTimeout to every call that is not marked LongRunning. The timeout covers
+// the longest wait of such calls.
 func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).LongRunning {
 		next(ctx)

@@ -22,6 +22,7 @@ type sessionResponse[T any] struct {
 	Body      T
 }
 
+// sessionCookie returns the cookie for a session token. An empty token deletes the cookie.
 func sessionCookie(token string) http.Cookie {
 	c := http.Cookie{
 		Name:     Cookie,
@@ -49,7 +50,8 @@ func handleSessionChange[I, O any](
 		if err != nil {
 			return nil, s.Problem(ctx, o.ID, accountProblem(err))
 		}
-		// the old session's cookie is overwritten, so it could never be logged out
+		// A login overwrites the cookie of any existing session. End that session now, because it could not be logged
+		// out later.
 		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.Token == "" {
 			if err := s.Core.Users.Logout(ctx, caller.Secret); err != nil {
 				s.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
@@ -179,6 +181,8 @@ func nextLoginStep(result user.LoginResult) LoginStep {
 	}
 }
 
+// selfRoutes registers the routes with which users manage their own sessions, second factors and API tokens. To "wake"
+// a session is to unlock it.
 func selfRoutes(s *Router) {
 	lockAndRecoveryRoutes(s)
 	const tag = "me"

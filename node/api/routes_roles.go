@@ -8,7 +8,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// RouteRole names one of the site's own roles.
+// RouteRole is the path of one custom role, which the site has defined itself.
 const RouteRole = RouteRoles + "/{role}"
 
 // roleRoutes lets the security administrator define roles. The system administrator assigns them to users.
@@ -74,8 +74,8 @@ func roleRoutes(s *Router) {
 	})
 }
 
-// checkCanDefineRole refuses a holder of the role, who could raise their own rights, and a visitor, whose role would
-// outlast the admission.
+// checkCanDefineRole refuses a holder of the role, who could raise their own rights. It also refuses a user who is
+// temporarily admitted from a site above, because the role would outlast the admission.
 func checkCanDefineRole(caller *Caller, role user.Role) error {
 	switch {
 	case caller.isVisitor():

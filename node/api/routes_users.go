@@ -47,6 +47,8 @@ func userRoutes(s *Router) {
 			return FirstPassword{}, err
 		}
 		add := users.Add
+		// The only officer of a site combines administrator roles that are otherwise separated, so only the node's
+		// operator may create that account.
 		if u.Sole {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
@@ -174,6 +176,7 @@ func userSessionRoutes(s *Router) {
 	})
 }
 
+// isVisitor reports whether the caller is a user of a site above who has been admitted to this site for a limited time.
 func (c *Caller) isVisitor() bool {
 	return c.Session != nil && c.Session.Account.Source == user.SourceAbove
 }
@@ -182,8 +185,8 @@ func ownRightsProblem() error {
 	return Problemf(CodeRefused, "ask another administrator", "you cannot change your own permissions")
 }
 
-// accessRoutes registers the access settings that go beyond single accounts: login rules, groups, admissions and
-// directories.
+// accessRoutes registers the access settings that go beyond single accounts: login rules, groups, admissions (temporary
+// access for users of a site above) and external user directories.
 func accessRoutes(s *Router) {
 	const tag = "users"
 	users := s.Core.Users

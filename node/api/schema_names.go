@@ -25,6 +25,8 @@ type schemaTable struct {
 
 var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(schemaNamesText) })
 
+// readSchemaTable parses lines of the form "SchemaName import/path.TypeName". If a schema name ends in the type's name,
+// the part before it counts as a prefix of that package.
 func readSchemaTable(text string) schemaTable {
 	table := schemaTable{map[string]string{}, map[string]string{}}
 	prefixCounts := map[[2]string]int{}

@@ -7,18 +7,21 @@ type Levels [4]uint64
 
 // Situation counts the alerts that this site's ledger holds, by the time at which they happened.
 type Situation struct {
-	Since     time.Time             `json:"since" doc:"where the last hour begins: on a whole minute"`
-	Sites     map[string]SiteAlerts `json:"sites" doc:"by origin"`
-	Hours     []Period              `json:"hours" doc:"24, the present one last"`
-	Days      []Period              `json:"days" doc:"30 days of Beijing time, today last"`
-	Kinds     []ValueCount          `json:"kinds" doc:"the most frequent in the last hour"`
-	Attackers []ValueCount          `json:"attackers" doc:"likewise; empty without the right alerts"`
-	Victims   []ValueCount          `json:"victims" doc:"likewise"`
-	Sources   []ValueCount          `json:"sources" doc:"likewise; empty without the right alerts"`
-	Targets   []ValueCount          `json:"targets" doc:"likewise; empty without the right alerts"`
-	Zones     []ValueCount          `json:"zones"`
-	Counting  bool                  `json:"counting" doc:"not all alerts are counted yet: ask again"`
-	Rough     bool                  `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
+	// Since is the start of the last hour, rounded to a whole minute.
+	Since time.Time             `json:"since" doc:"where the last hour begins: on a whole minute"`
+	Sites map[string]SiteAlerts `json:"sites" doc:"by origin"`
+	Hours []Period              `json:"hours" doc:"24, the present one last"`
+	Days  []Period              `json:"days" doc:"30 days of Beijing time, today last"`
+	Kinds []ValueCount          `json:"kinds" doc:"the most frequent in the last hour"`
+	// Like Kinds, the following lists hold the most frequent values of the last hour. "Without the right alerts" means
+	// that the caller lacks the permission named "alerts".
+	Attackers []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
+	Victims   []ValueCount `json:"victims" doc:"likewise"`
+	Sources   []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`
+	Targets   []ValueCount `json:"targets" doc:"likewise; empty without the right alerts"`
+	Zones     []ValueCount `json:"zones"`
+	Counting  bool         `json:"counting" doc:"not all alerts are counted yet: ask again"`
+	Rough     bool         `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
 }
 
 // SiteAlerts holds one origin's alert counts by level.

@@ -32,11 +32,13 @@ type EventAccount struct {
 
 // FileLoss is a damaged file of a node's data directory.
 type FileLoss struct {
-	File     string    `json:"file" doc:"below the data directory"`
-	Kind     string    `json:"kind"`
-	Problem  string    `json:"problem" doc:"deleted, cut, changed or unreadable"`
-	Found    time.Time `json:"found"`
-	Aside    string    `json:"aside,omitempty" doc:"where the damaged file is kept"`
+	File    string    `json:"file" doc:"below the data directory"`
+	Kind    string    `json:"kind"`
+	Problem string    `json:"problem" doc:"deleted, cut, changed or unreadable"`
+	Found   time.Time `json:"found"`
+	// Aside is the path to which the damaged file was moved.
+	Aside string `json:"aside,omitempty" doc:"where the damaged file is kept"`
+	// Refilled is when the file's data was recovered.
 	Refilled time.Time `json:"refilled,omitzero" doc:"absent while the data is still lost"`
 	More     int       `json:"more,omitempty" doc:"further files of this kind that are not listed"`
 	Lost     Wording   `json:"lost" doc:"what the file held"`

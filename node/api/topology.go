@@ -9,8 +9,9 @@ import (
 
 // TopologySite is one site and all sites below it. RouteTopology returns the answering site as the root.
 type TopologySite struct {
-	Site       string            `json:"site"`
-	Name       string            `json:"name"`
+	Site string `json:"site"`
+	Name string `json:"name"`
+	// Parent is the site to which this site's uplink is connected.
 	Parent     string            `json:"parent,omitempty" doc:"where it holds its line"`
 	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
 	Since      time.Time         `json:"since"`
@@ -24,16 +25,22 @@ type TopologySite struct {
 
 	Health SiteHealth `json:"health"`
 
-	Probe    bool           `json:"probe,omitempty"`
-	Key      string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
-	Offset   *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
-	ClockOff bool           `json:"clock_off,omitempty" doc:"that is too much"`
-	Backlog  uint64         `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
+	// Probe marks a site that only monitors; its users and cases are at its parent.
+	Probe  bool           `json:"probe,omitempty"`
+	Key    string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
+	Offset *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
+	// ClockOff is set if Offset is too large.
+	ClockOff bool   `json:"clock_off,omitempty" doc:"that is too much"`
+	Backlog  uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
-	TopologyVersion uint64          `json:"chart,omitempty" doc:"version of the chart that it goes by"`
-	Place           *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
-	Role            topology.Role   `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
-	MoveError       string          `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
+	// TopologyVersion is the version of the topology document that the site follows.
+	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`
+	// Place is the site's entry in the topology document.
+	Place *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
+	// Role is the relation of Parent to this site. It is set only with Place.
+	Role topology.Role `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
+	// MoveError is the reason why the site has not moved to its newly assigned parent.
+	MoveError string `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
 }
 
 // States of a site's health. All but SiteOK are also levels of its problems.
@@ -49,9 +56,11 @@ const (
 
 // SiteHealth is the health of a site, over all its nodes.
 type SiteHealth struct {
-	State       string        `json:"state" enum:"stuck,blind,degraded,unknown,ok"`
-	Reported    bool          `json:"reported" doc:"false: the site tells no figures, as older releases and third-party platforms do"`
-	Stale       bool          `json:"stale,omitempty" doc:"the site is not online, and this is its last report"`
+	State string `json:"state" enum:"stuck,blind,degraded,unknown,ok"`
+	// Reported is false if the site sends no health data.
+	Reported bool `json:"reported" doc:"false: the site tells no figures, as older releases and third-party platforms do"`
+	Stale    bool `json:"stale,omitempty" doc:"the site is not online, and this is its last report"`
+	// Waiting counts the records that have not reached the site's ledger yet.
 	Waiting     uint64        `json:"waiting" doc:"records outside its ledger"`
 	Captures    int           `json:"captures" doc:"capture sources that run"`
 	Inputs      int           `json:"inputs" doc:"log inputs that run"`
