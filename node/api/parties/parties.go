@@ -5,16 +5,19 @@ import "fengsui/analyze/alert"
 
 // Roles describes the attacker, the victim and the outcome of an alert or an alert group. Unknown values are omitted.
 type Roles struct {
-	Attacker       string        `json:"attacker,omitempty" doc:"the address that attacks, or that a compromised host calls; absent when that cannot be told"`
-	Victim         string        `json:"victim,omitempty" doc:"the address that is attacked or compromised; absent when that cannot be told"`
-	Outcome        alert.Outcome `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
-	AttackerInside bool          `json:"attacker_inside,omitempty" doc:"the attacker's address is one of the origin's own"`
-	VictimInside   bool          `json:"victim_inside,omitempty" doc:"likewise"`
-	AttackerAsset  string        `json:"attacker_asset,omitempty" doc:"what stands at the attacker's address"`
-	VictimAsset    string        `json:"victim_asset,omitempty" doc:"likewise"`
-	HTTPStatus     int           `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
+	Attacker string        `json:"attacker,omitempty" doc:"the address that attacks, or that a compromised host calls; absent when that cannot be told"`
+	Victim   string        `json:"victim,omitempty" doc:"the address that is attacked or compromised; absent when that cannot be told"`
+	Outcome  alert.Outcome `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
+	// AttackerInside and VictimInside report whether the address belongs to the site that raised the alert.
+	AttackerInside bool `json:"attacker_inside,omitempty" doc:"the attacker's address is one of the origin's own"`
+	VictimInside   bool `json:"victim_inside,omitempty" doc:"likewise"`
+	// AttackerAsset and VictimAsset describe the asset that has the address.
+	AttackerAsset string `json:"attacker_asset,omitempty" doc:"what stands at the attacker's address"`
+	VictimAsset   string `json:"victim_asset,omitempty" doc:"likewise"`
+	// HTTPStatus is the status of the HTTP response, if one was seen in time.
+	HTTPStatus int `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
 
-	SourceInside, TargetInside bool `json:"-"` // regardless of their roles
+	SourceInside, TargetInside bool `json:"-"` // the same test for the source and the target, regardless of their roles
 }
 
 // Known reports whether the attacker or the victim is known.
