@@ -51,7 +51,7 @@ const (
 	prefixCall    = 'c'
 )
 
-type stored struct {
+type storedRequest struct {
 	Number    uint32    `json:"number"`
 	Operation string    `json:"operation"`
 	Digest    []byte    `json:"digest"` // blind index of the call
@@ -66,7 +66,7 @@ type stored struct {
 }
 
 // stateAt returns the state at the given time, taking expiry into account.
-func (s *stored) stateAt(now time.Time) State {
+func (s *storedRequest) stateAt(now time.Time) State {
 	if s.State.isOpen() && !now.Before(s.Until) {
 		return Lapsed
 	}
@@ -118,34 +118,34 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return k[1:], tx.Bucket().Put(k, v)
 }
 
-func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
+func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*storedRequest, error) {
 	if person == 0 {
 		return nil, errors.New("only somebody who has logged in asks for a second person")
 	}
 	all := readRequests(b)
-	own := 0
+	openByPerson := 0
 	last := uint32(0)
 	for _, r := range all {
 		last = r.Number
 		if r.Asker != person || !r.stateAt(at).isOpen() {
 			continue
 		}
-		own++
+		openByPerson++
 		if bytes.Equal(r.Digest, s.Digest) {
 			return r, nil
 		}
 	}
-	oldest := slices.IndexFunc(all, func(r *stored) bool { return !r.stateAt(at).isOpen() })
-	if own >= maxOpenPerUser || len(all) >= maxStoredRequests && oldest < 0 {
+	oldestClosed := slices.IndexFunc(all, func(r *storedRequest) bool { return !r.stateAt(at).isOpen() })
+	if openByPerson >= maxOpenPerUser || len(all) >= maxStoredRequests && oldestClosed < 0 {
 		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser,
 			maxStoredRequests)
 	}
 	var err error
 	if len(all) >= maxStoredRequests {
-		err = errors.Join(b.Delete(key(prefixRequest, all[oldest].Number)),
-			b.Delete(key(prefixCall, all[oldest].Number)))
+		err = errors.Join(b.Delete(key(prefixRequest, all[oldestClosed].Number)),
+			b.Delete(key(prefixCall, all[oldestClosed].Number)))
 	}
-	r := &stored{
+	r := &storedRequest{
 		Number:    last + 1,
 		Operation: s.Operation,
 		Digest:    s.Digest,
@@ -157,12 +157,12 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
 
-func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
-	r := &stored{}
+func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*storedRequest, error) {
+	r := &storedRequest{}
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
 		return nil, ErrUnknown
 	}
-	from := map[State][]State{
+	allowedFrom := map[State][]State{
 		Waiting:   {Waiting},
 		Agreed:    {Waiting},
 		Declined:  {Waiting},
@@ -171,7 +171,7 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 		Failed:    {Done},
 	}
 	switch decides := s.To == Agreed || s.To == Declined; {
-	case !slices.Contains(from[s.To], r.stateAt(at)):
+	case !slices.Contains(allowedFrom[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
 	case decides && person == r.Asker:
 		return nil, errors.New("nobody is their own second person")
@@ -196,17 +196,17 @@ func key(prefix byte, number uint32) []byte {
 }
 
 // readRequests returns all stored requests, oldest first.
-func readRequests(b *bbolt.Bucket) (all []*stored) {
+func readRequests(b *bbolt.Bucket) (all []*storedRequest) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixRequest}); len(k) == keyBytes && k[0] == prefixRequest; k, v = cur.Next() {
-		if r := (&stored{}); json.Unmarshal(v, r) == nil {
+		if r := (&storedRequest{}); json.Unmarshal(v, r) == nil {
 			all = append(all, r)
 		}
 	}
 	return all
 }
 
-func (svc *Service) loadRequests() (all []*stored, err error) {
+func (svc *Service) loadRequests() (all []*storedRequest, err error) {
 	err = svc.Ledger.View(func(t *bbolt.Bucket) error {
 		all = readRequests(t)
 		return nil
