@@ -70,6 +70,7 @@ func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (n
 	}
 	for _, r := range all {
 		switch state := r.stateAt(time.Now()); {
+		// This request is from another person or for another call.
 		case r.Asker != asker || !bytes.Equal(r.Digest, digest):
 		case state == Waiting:
 			return r.Number, false, nil

@@ -44,7 +44,7 @@ const (
 
 // Keys of the bucket.
 //
-//	r number(4)   the request (type stored), JSON
+//	r number(4)   the request (a storedRequest), JSON
 //	c number(4)   its Call, encrypted
 const (
 	prefixRequest = 'r'
@@ -118,6 +118,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return k[1:], tx.Bucket().Put(k, v)
 }
 
+// createRequest returns a new request by the person with the given account number, or that person's open request for
+// the same call.
 func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*storedRequest, error) {
 	if person == 0 {
 		return nil, errors.New("only somebody who has logged in asks for a second person")
@@ -157,6 +159,8 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
 
+// advanceRequest moves a request to the state s.To. Only another person may agree or decline, and only the requester
+// may take the other steps.
 func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*storedRequest, error) {
 	r := &storedRequest{}
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
