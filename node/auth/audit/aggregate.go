@@ -17,7 +17,7 @@ const (
 // repeatable is the content of an audit entry that can carry a repeat count.
 type repeatable[T any] interface {
 	comparable
-	undoAgentDecoding(times uint64) T
+	withRepeats(times uint64) T
 }
 
 // aggregator writes one audit entry for each distinct action of an actor, and one more for all its repeats. A page that
@@ -94,21 +94,21 @@ func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 // flush writes the unwritten first entry or repeat count of an action. It returns false if the write fails.
 func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
 	a.mu.Lock()
-	more, owed := r.repeats, r.firstUnwritten
+	repeats, firstUnwritten := r.repeats, r.firstUnwritten
 	r.repeats, r.firstUnwritten = 0, false
 	a.mu.Unlock()
-	if !owed && more == 0 {
+	if !firstUnwritten && repeats == 0 {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, writeTimeout)
 	defer cancel()
-	if a.write(ctx, r.action.undoAgentDecoding(more)) == nil {
+	if a.write(ctx, r.action.withRepeats(repeats)) == nil {
 		return true
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	r.repeats = r.repeats + more
-	r.firstUnwritten = r.firstUnwritten || owed
+	r.repeats = r.repeats + repeats
+	r.firstUnwritten = r.firstUnwritten || firstUnwritten
 	return false
 }
 

@@ -108,7 +108,7 @@ func (s *Search) describe() string {
 	return text
 }
 
-func (s Search) undoAgentDecoding(times uint64) Search {
+func (s Search) withRepeats(times uint64) Search {
 	s.More = times
 	return s
 }
@@ -123,7 +123,7 @@ type Event struct {
 // Encode returns the body.
 func (e Event) Encode() ([]byte, error) { return json.Marshal(e) }
 
-func (e Event) undoAgentDecoding(times uint64) Event {
+func (e Event) withRepeats(times uint64) Event {
 	if times > 0 {
 		e.What += fmt.Sprintf(" (%d times more)", times)
 	}

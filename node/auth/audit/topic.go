@@ -25,8 +25,8 @@ const (
 // Topics returns the topics of an entry.
 func (l Line) Topics() []string {
 	topics := []string{}
-	if t := l.mainTopic(); t != "" {
-		topics = append(topics, t)
+	if main := l.mainTopic(); main != "" {
+		topics = append(topics, main)
 	}
 	if l.Refused() {
 		topics = append(topics, TopicRefused)
