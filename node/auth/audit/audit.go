@@ -60,7 +60,8 @@ func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
 }
 
-// Subject describes the commands of one kind that belongs to a later layer.
+// Subject tells the audit how to handle one kind of command that belongs to a higher layer, which this package does not
+// import.
 type Subject struct {
 	Always   bool // the commands get an entry regardless of their actor
 	Describe func(body []byte) (object, what string)
@@ -83,6 +84,7 @@ func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command
 	}
 }
 
+// lineOf builds the audit entry for a command and its result.
 func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	sum := gmcrypto.SM3(c.Body)
 	l := Line{
@@ -94,6 +96,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	}
 	code := wire.CodeOK
 	switch {
+	// This range of kinds belongs to package register.
 	case c.Kind >= 100 && c.Kind < 200:
 		var out *wire.Outcome
 		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, result.Value)

@@ -39,6 +39,8 @@ func catalogContextOf(kind uint16) string {
 	return "action"
 }
 
+// repeatSuffix splits a text such as "searched x (3 times more): reason" into the action, the repeat count and the
+// reason.
 var repeatSuffix = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
 
 // ChineseAction translates an entry's action into a short verb and the remaining detail. Text that is not in the

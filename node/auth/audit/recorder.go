@@ -136,8 +136,8 @@ func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, reason s
 	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)
 }
 
-// write proposes the command that produces the entry, or spools the entry. If the ledger's response is lost, the entry
-// may appear twice with the same id.
+// write proposes the command that produces the entry. It spools the entry instead if wait is false, the ledger is
+// read-only or the proposal fails. If the ledger's response is lost, the entry may appear twice with the same id.
 func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte, error), wait bool) error {
 	body, err := encode()
 	if err != nil {

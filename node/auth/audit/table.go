@@ -88,6 +88,7 @@ func clip(s string, limit int) string {
 }
 
 func (s *Search) check() error {
+	// The 8 extra bytes leave room for the ellipsis that clip appends.
 	if s.Where == "" || s.What == "" || len(s.Query) > queryBytesMax+8 || len(s.Why) > reasonBytesMax+8 {
 		return errors.New("a search without a place, or one that is too long")
 	}
@@ -108,6 +109,7 @@ func (s *Search) describe() string {
 	return text
 }
 
+// withRepeats returns the search with the number of times that it was repeated.
 func (s Search) withRepeats(times uint64) Search {
 	s.More = times
 	return s
@@ -123,6 +125,7 @@ type Event struct {
 // Encode returns the body.
 func (e Event) Encode() ([]byte, error) { return json.Marshal(e) }
 
+// withRepeats returns the event with the number of its repeats appended to its text.
 func (e Event) withRepeats(times uint64) Event {
 	if times > 0 {
 		e.What += fmt.Sprintf(" (%d times more)", times)

@@ -31,6 +31,7 @@ func (l Line) Topics() []string {
 	if l.Refused() {
 		topics = append(topics, TopicRefused)
 	}
+	// An entry is notable unless its action is routine and succeeded.
 	if routine := []string{
 		"", user.AuditProofUsed, "logged out", "session renewed", "first password given",
 	}; !slices.Contains(routine, l.What) || l.Refused() {
