@@ -220,8 +220,8 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 }
 
 // issueLeaf generates a key for this node and certifies it for all the node's names and addresses.
-func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
-	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+func (a *Authority) issueLeaf(root *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
+	leafKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generate a key for browsers: %w", err)
 	}
@@ -229,12 +229,12 @@ func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now
 	t.KeyUsage = x509.KeyUsageDigitalSignature
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
-	der, err := x509.CreateCertificate(rand.Reader, t, root, own.Public(), key)
+	der, err := x509.CreateCertificate(rand.Reader, t, root, leafKey.Public(), rootKey)
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate for browsers: %w", err)
 	}
 	leaf, err := x509.ParseCertificate(der)
-	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: own, Leaf: leaf}, err
+	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: leafKey, Leaf: leaf}, err
 }
 
 // hostNamesAndAddrs returns the names and addresses under which this machine is reached, including those in extra.

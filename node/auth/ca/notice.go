@@ -27,11 +27,11 @@ func (a *Authority) Check() error {
 // Notices reports certificates that expire soon or cannot be read, and roots that are about to be replaced.
 func (a *Authority) Notices(now time.Time) []Notice {
 	var list []Notice
-	ends, err := a.ownExpiries()
+	expiries, err := a.ownExpiries()
 	if err != nil {
 		list = append(list, Notice{Text: fmt.Sprintf("the certificate that was read before stays in use: %v", err)})
 	}
-	for _, e := range ends {
+	for _, e := range expiries {
 		switch left := e.at.Sub(now); {
 		case left < 0:
 			list = append(list, Notice{
@@ -69,23 +69,23 @@ type certExpiry struct {
 
 // ownExpiries returns the expiry times of the organisation's certificates that are in use, and an error for files that
 // cannot be read.
-func (a *Authority) ownExpiries() (ends []certExpiry, errs error) {
+func (a *Authority) ownExpiries() (expiries []certExpiry, errs error) {
 	own := a.cfg.Own
 	if own.Certificate != "" {
 		c, err := a.ownTLS.reload()
 		errs = err
 		if c != nil {
-			ends = append(ends, certExpiry{own.Certificate, c.Leaf.NotAfter})
+			expiries = append(expiries, certExpiry{own.Certificate, c.Leaf.NotAfter})
 		}
 	}
 	if own.SigningCertificate != "" {
 		id, err := a.ownTLCP.reload()
 		errs = errors.Join(errs, err)
 		if id != nil {
-			ends = append(ends, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()}, certExpiry{
+			expiries = append(expiries, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()}, certExpiry{
 				own.EncryptionCertificate, id.Encryption.Certificate.NotAfter(),
 			})
 		}
 	}
-	return ends, errs
+	return expiries, errs
 }
