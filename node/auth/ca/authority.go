@@ -112,6 +112,7 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	// Keep the certificate until only a third of its validity is left.
 	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafValidity/3)) {
 		return a.leaf, nil
 	}
@@ -170,7 +171,7 @@ func (a *Authority) ensureRoot(
 	}
 	r, err := a.storedRoot(kind)
 	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
-		// an existing root is still valid for a while
+		// A failed replacement is ignored if there is an old root, which remains valid for a while.
 		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil {
 			return nil, nil, err
 		}

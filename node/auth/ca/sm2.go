@@ -9,8 +9,8 @@ import (
 
 const sm2KeyContext = "fengsui TLCP root v1"
 
-// tlcpKeyLifetime is how long a node uses its TLCP keys. TLCP has no forward secrecy, which keys that are kept only in
-// memory for one day approximate.
+// tlcpKeyLifetime is how long a node uses its TLCP keys. TLCP has no forward secrecy. Keeping the keys only in memory,
+// and only for one day, approximates it.
 const tlcpKeyLifetime = 24 * time.Hour
 
 // Identity returns the two SM2 certificates that this node currently presents over TLCP.
