@@ -60,12 +60,12 @@ func Create(cfg Config) error {
 		return s.ensureRecoveryKey(&cfg)
 	}
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	node, site, _, err := loadOrCreateKeys(s, &cfg)
+	nodeKey, siteKey, _, err := loadOrCreateKeys(s, &cfg)
 	if err != nil {
 		return err
 	}
 	if !s.has(trustFile) {
-		root, err := identity.NewRoot(site, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValidity)
+		root, err := identity.NewRoot(siteKey, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValidity)
 		if err != nil {
 			return fmt.Errorf("make the root certificate: %w", err)
 		}
@@ -77,12 +77,12 @@ func Create(cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if roots[0].Site() != cfg.Site || !roots[0].PublicKey().Equal(site.Public()) {
+	if roots[0].Site() != cfg.Site || !roots[0].PublicKey().Equal(siteKey.Public()) {
 		return fmt.Errorf("%s is not the root of site %s made here: the directory was used for something else; choose an empty one",
 			s.path(trustFile), cfg.Site)
 	}
 	cfg.Progress("root of trust: " + roots[0].Fingerprint().String())
-	chain, err := issueNode(site, roots[:1], cfg.Node, node.Public(), cfg.Now())
+	chain, err := issueNode(siteKey, roots[:1], cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}

@@ -183,13 +183,13 @@ func (c *Credentials) RenewalDue(now time.Time) bool {
 // cut off and on a node whose certificate has expired. It returns identity.ErrExpired if the site's own certificate has
 // expired, which only the parent can renew.
 func (c *Credentials) Renew(now time.Time) error {
-	key, above := c.authority()
-	return c.certify(key, above, now)
+	key, siteChain := c.authority()
+	return c.certify(key, siteChain, now)
 }
 
 // certify issues the node's certificate with the given CA key and chain, stores it and starts using it.
-func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certificate, now time.Time) error {
-	chain, err := issueNode(key, above, c.Member.Node, c.NodeKey.Public(), now)
+func (c *Credentials) certify(key *gmcrypto.PrivateKey, siteChain []*identity.Certificate, now time.Time) error {
+	chain, err := issueNode(key, siteChain, c.Member.Node, c.NodeKey.Public(), now)
 	if err != nil {
 		return err
 	}
@@ -197,14 +197,14 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certif
 	if err != nil { // never switch to a certificate that peers would reject
 		return fmt.Errorf("the new certificate would not be accepted now: %w", err)
 	}
-	root := len(peer.Chain) - 1 // the root is stored in a separate file
-	if err := c.store.write(nodeCrtFile, identity.MarshalPEM(peer.Chain[:root])); err != nil {
+	rootIndex := len(peer.Chain) - 1 // the root is stored in a separate file
+	if err := c.store.write(nodeCrtFile, identity.MarshalPEM(peer.Chain[:rootIndex])); err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.chain = peer.Chain[:root]
-	c.root = peer.Chain[root]
+	c.chain = peer.Chain[:rootIndex]
+	c.root = peer.Chain[rootIndex]
 	c.siteKey = key
 	return nil
 }
@@ -212,14 +212,14 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certif
 // issueNode certifies a node's key. above is the site's CA chain, root last.
 func issueNode(
 	key *gmcrypto.PrivateKey,
-	above []*identity.Certificate,
+	siteChain []*identity.Certificate,
 	node string,
 	pub *gmcrypto.PublicKey,
 	now time.Time,
 ) ([]*identity.Certificate, error) {
-	crt, err := identity.IssueNode(key, above[0], node, pub, now.Add(-backdating), NodeValidity+backdating)
+	crt, err := identity.IssueNode(key, siteChain[0], node, pub, now.Add(-backdating), NodeValidity+backdating)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of node %s: %w", node, err)
 	}
-	return append([]*identity.Certificate{crt}, above...), nil
+	return append([]*identity.Certificate{crt}, siteChain...), nil
 }

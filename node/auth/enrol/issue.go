@@ -20,15 +20,15 @@ type Authority struct {
 
 // IssueSite certifies a child's CA key.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
-	key, above := a.Credentials.authority()
+	key, siteChain := a.Credentials.authority()
 	// After an unconfirmed jump either time may be the true one, so the certificate has to be valid at both.
 	start := a.Clock.Now()
 	validity := SiteValidity + time.Since(start.Round(0)).Truncate(time.Minute)
-	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, start.Add(-backdating), validity)
+	crt, err := identity.IssueSite(key, siteChain[0], r.Site, name, r.Key, start.Add(-backdating), validity)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of site %s: %w", r.Site, err)
 	}
-	return append([]*identity.Certificate{crt}, above...), nil
+	return append([]*identity.Certificate{crt}, siteChain...), nil
 }
 
 // IssueNode certifies the key of an additional node of the site.
@@ -36,8 +36,8 @@ func (a Authority) IssueNode(_ context.Context, r identity.Request) ([]*identity
 	if r.Site != a.Credentials.Member.Site {
 		return nil, fmt.Errorf("%s is not this site", r.Site)
 	}
-	key, above := a.Credentials.authority()
-	return issueNode(key, above, r.Node, r.Key, time.Now())
+	key, siteChain := a.Credentials.authority()
+	return issueNode(key, siteChain, r.Node, r.Key, time.Now())
 }
 
 // Secrets encrypts the site's secrets to a new node's key.

@@ -39,7 +39,7 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	if len(via) > 0 {
 		t.Addresses = slices.Clone(via)
 	}
-	s, release, done, err := prepareDir(&cfg)
+	s, release, alreadyEnrolled, err := prepareDir(&cfg)
 	if _, inUse := errors.AsType[*durable.InUseError](err); inUse && (store{cfg.Dir}).has(nodeCrtFile) {
 		if !UsedToken(cfg.Dir, token) {
 			return fmt.Errorf("the token was not used: stop the node, run this command again, and start it (%w)", err)
@@ -51,7 +51,7 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 		return err
 	}
 	defer release()
-	if done {
+	if alreadyEnrolled {
 		if err := joinLate(ctx, &cfg, t); err != nil {
 			return err
 		}
@@ -66,11 +66,11 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 // joinAsChildSite sets up the first node of a child site.
 func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	node, site, _, err := loadOrCreateKeys(s, cfg)
+	nodeKey, siteKey, _, err := loadOrCreateKeys(s, cfg)
 	if err != nil {
 		return err
 	}
-	request, err := identity.NewRequest(site, cfg.Site, "")
+	request, err := identity.NewRequest(siteKey, cfg.Site, "")
 	if err != nil {
 		return fmt.Errorf("ask for a site certificate: %w", err)
 	}
@@ -78,12 +78,12 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 	if name == "" {
 		name = cfg.Site.String()
 	}
-	enrolled, err := requestEnrolment(ctx, cfg, t, node, request, name)
+	enrolled, err := requestEnrolment(ctx, cfg, t, nodeKey, request, name)
 	if err != nil {
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
-	chain, err := issueNode(site, enrolled.Chain, cfg.Node, node.Public(), cfg.Now())
+	chain, err := issueNode(siteKey, enrolled.Chain, cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}
@@ -113,26 +113,26 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 // joinAsNode sets up an additional node of a site.
 func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the key of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	node, err := s.nodeKey(cfg.Passphrase)
+	nodeKey, err := s.nodeKey(cfg.Passphrase)
 	if err != nil {
 		return err
 	}
-	request, err := identity.NewRequest(node, cfg.Site, cfg.Node)
+	request, err := identity.NewRequest(nodeKey, cfg.Site, cfg.Node)
 	if err != nil {
 		return fmt.Errorf("ask for a node certificate: %w", err)
 	}
-	enrolled, err := requestEnrolment(ctx, cfg, t, node, request, cfg.Node)
+	enrolled, err := requestEnrolment(ctx, cfg, t, nodeKey, request, cfg.Node)
 	if err != nil {
 		return err
 	}
-	sec, err := openSecrets(node, enrolled.Secrets, cfg.Site)
+	sec, err := openSecrets(nodeKey, enrolled.Secrets, cfg.Site)
 	if err != nil {
 		return err
 	}
 	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(sec.SiteKey.Public()) {
 		return fmt.Errorf("the secrets received do not belong to the certificate of site %s", cfg.Site)
 	}
-	if err := s.writeSecrets(node, &sec); err != nil {
+	if err := s.writeSecrets(nodeKey, &sec); err != nil {
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
@@ -166,11 +166,11 @@ func requestEnrolment(
 	ctx context.Context,
 	cfg *Config,
 	t *wire.Token,
-	node *gmcrypto.PrivateKey,
+	nodeKey *gmcrypto.PrivateKey,
 	request []byte,
 	name string,
 ) (*register.Enrolled, error) {
-	enrolCert, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
+	enrolCert, err := identity.NewEnrolmentCertificate(nodeKey, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
 		return nil, fmt.Errorf("create the temporary enrolment certificate: %w", err)
 	}
@@ -178,7 +178,7 @@ func requestEnrolment(
 	transport, err := link.Open(link.Config{
 		Listen:     ":0",
 		PacketConn: cfg.Socket,
-		Key:        node,
+		Key:        nodeKey,
 		Chain:      func() []*identity.Certificate { return []*identity.Certificate{enrolCert} },
 		Logger:     cfg.Logger,
 		Advertise:  "127.0.0.1:1", // unused: no peer dials an enrolling node
@@ -205,23 +205,23 @@ func requestEnrolment(
 			cfg.Progress(text)
 		}
 	}
-	next := 0
+	nextAddr := 0
 	return register.Enrol(ctx, register.EnrolConfig{
-		Token: t, Request: request, ChannelKey: node.Public(), Name: name, Addresses: cfg.Advertise, Now: cfg.Now,
+		Token: t, Request: request, ChannelKey: nodeKey.Public(), Name: name, Addresses: cfg.Advertise, Now: cfg.Now,
 		Open: func(ctx context.Context) (net.Conn, error) {
 			var errs []error
 			for range t.GetAddresses() {
-				addr := t.GetAddresses()[next%len(t.GetAddresses())]
-				next++
+				addr := t.GetAddresses()[nextAddr%len(t.GetAddresses())]
+				nextAddr++
 				reportOnce("asking " + t.GetParent() + " at " + addr)
-				at := link.Target{Addr: addr, Site: identity.Site(t.GetParent())}
-				if err := checkRelease(ctx, cfg, transport, at); wire.CodeOf(err) == wire.CodeVersion {
+				target := link.Target{Addr: addr, Site: identity.Site(t.GetParent())}
+				if err := checkRelease(ctx, cfg, transport, target); wire.CodeOf(err) == wire.CodeVersion {
 					return nil, err
 				} else if err != nil {
 					errs = append(errs, err)
 					continue
 				}
-				s, err := transport.OpenStream(ctx, at, link.KindEnrol)
+				s, err := transport.OpenStream(ctx, target, link.KindEnrol)
 				if err == nil {
 					return s, nil
 				}

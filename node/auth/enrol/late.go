@@ -175,21 +175,21 @@ func (c *Credentials) certifyLate(
 			cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
 		return key, enrolled, err
 	}
-	alone := len(site.Nodes) == 0
-	if !alone || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
+	singleNode := len(site.Nodes) == 0
+	if !singleNode || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
 		key, enrolled, err := try(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {
 			return key, enrolled, err
 		}
-		if !alone {
+		if !singleNode {
 			return nil, nil, errNewKey(cfg, site.Nodes)
 		}
 	}
-	next, err := c.joinKey()
+	newKey, err := c.joinKey()
 	if err != nil {
 		return nil, nil, err
 	}
-	key, got, err := try(next)
+	key, got, err := try(newKey)
 	switch wire.CodeOf(err) {
 	case wire.CodeNameTaken: // the parent may still have the current key on record
 		return try(c.SiteKey())

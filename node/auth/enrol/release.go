@@ -21,12 +21,12 @@ const releaseProbeTimeout = 2 * time.Second
 
 // checkRelease refuses to enrol at a site that runs the first release. That release does not know heartbeat streams,
 // whereas later ones refuse them to an enrolling peer. Any other failure is left for the enrolment itself to report.
-func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, at link.Target) error {
-	s, err := transport.OpenStream(ctx, at, link.KindHeartbeat)
+func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, target link.Target) error {
+	stream, err := transport.OpenStream(ctx, target, link.KindHeartbeat)
 	if err == nil {
-		defer func() { _ = s.Close() }() // nothing was sent
-		if err = s.SetReadDeadline(time.Now().Add(releaseProbeTimeout)); err == nil {
-			_, err = s.Read(make([]byte, 1))
+		defer func() { _ = stream.Close() }() // nothing was sent
+		if err = stream.SetReadDeadline(time.Now().Add(releaseProbeTimeout)); err == nil {
+			_, err = stream.Read(make([]byte, 1))
 		}
 	} else if !errors.Is(err, link.ErrKindUnknown) && !errors.Is(err, link.ErrKindRefused) {
 		return err
@@ -36,5 +36,5 @@ func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, a
 	}
 	return wire.Refuse(wire.CodeVersion,
 		"%s runs release %s (format 1), which is too old to work with this one, %s (format 2): upgrade %s first, then run the same command again",
-		at.Site, register.FirstRelease, cmp.Or(cfg.Release, "a later release"), at.Site)
+		target.Site, register.FirstRelease, cmp.Or(cfg.Release, "a later release"), target.Site)
 }

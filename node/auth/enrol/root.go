@@ -73,8 +73,8 @@ func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([
 	if err != nil {
 		return nil, err
 	}
-	line := append([]*identity.Certificate{root}, c.Roots()...)
-	return line[:min(len(line), identity.LineMax)], nil
+	roots := append([]*identity.Certificate{root}, c.Roots()...)
+	return roots[:min(len(roots), identity.LineMax)], nil
 }
 
 // setChain makes chain this node's current chain. The trusted roots determine where it ends: after a change of root,
@@ -95,8 +95,8 @@ func (c *Credentials) setChain(chain []*identity.Certificate, now time.Time) err
 func (c *Credentials) withRoots(chain []*identity.Certificate) []*identity.Certificate {
 	chain = append(slices.Clone(chain), c.root)
 	if i := slices.IndexFunc(c.roots, c.root.Equal); i >= 0 {
-		before := c.roots[i+1:]
-		chain = append(chain, before[:min(len(before), maxEarlierRootsInChain)]...)
+		earlier := c.roots[i+1:]
+		chain = append(chain, earlier[:min(len(earlier), maxEarlierRootsInChain)]...)
 	}
 	return chain
 }

@@ -127,7 +127,7 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 // interrupted at any point, it can be run again.
 func (c *Credentials) Adopt(
 	sealed []byte, chain []*identity.Certificate, now time.Time,
-) (site *gmcrypto.PrivateKey, renewed bool, err error) {
+) (siteKey *gmcrypto.PrivateKey, renewed bool, err error) {
 	s, err := openSecrets(c.NodeKey, sealed, c.Member.Site)
 	if err != nil {
 		return nil, false, err
