@@ -118,6 +118,7 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	s = store{cfg.Dir}
 	m, err := s.member()
 	switch {
+	// The directory holds no node yet, which is not an error.
 	case errors.Is(err, fs.ErrNotExist):
 		if err = nil; cfg.Begin != nil {
 			err = cfg.Begin()

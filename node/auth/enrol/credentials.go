@@ -209,7 +209,8 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, siteChain []*identity.Ce
 	return nil
 }
 
-// issueNode certifies a node's key. above is the site's CA chain, root last.
+// issueNode certifies a node's key with the site's CA key. siteChain is the site's CA chain, root last. The result is
+// the new certificate followed by siteChain.
 func issueNode(
 	key *gmcrypto.PrivateKey,
 	siteChain []*identity.Certificate,

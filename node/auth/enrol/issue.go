@@ -21,7 +21,9 @@ type Authority struct {
 // IssueSite certifies a child's CA key.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
 	key, siteChain := a.Credentials.authority()
-	// After an unconfirmed jump either time may be the true one, so the certificate has to be valid at both.
+	// After an unconfirmed jump of the system clock, the guarded clock lags behind it. Either may be right, so the
+	// certificate starts by the guarded clock and is extended by the difference. Round(0) strips the monotonic reading,
+	// so that wall times are compared.
 	start := a.Clock.Now()
 	validity := SiteValidity + time.Since(start.Round(0)).Truncate(time.Minute)
 	crt, err := identity.IssueSite(key, siteChain[0], r.Site, name, r.Key, start.Add(-backdating), validity)

@@ -33,7 +33,8 @@ type Joined struct {
 	Chain string `json:"chain,omitempty"`
 }
 
-// FormerRoots is identity.Former as it is stored and sent.
+// FormerRoots holds the root certificates that a site trusted until it joined its parent. It is the stored and
+// transmitted form of identity.Former.
 type FormerRoots struct {
 	Site  identity.Site `json:"site"`
 	Roots string        `json:"roots"` // PEM
@@ -102,7 +103,8 @@ type switchFiles struct {
 	Member  []byte `json:"member"`
 }
 
-// switchTo writes the credentials that the parent has certified to disk. c keeps the old ones.
+// switchTo writes the credentials that the parent has certified to disk. It first saves them all in switchFile, so that
+// an interrupted switch can be finished. c keeps the old credentials in memory.
 func (c *Credentials) switchTo(
 	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time,
 ) error {
@@ -115,6 +117,8 @@ func (c *Credentials) switchTo(
 		joined.Dropped = append(joined.Dropped, oldKey.Public().Fingerprint())
 	}
 	root, roots := enrolled.Chain[len(enrolled.Chain)-1], c.Roots()
+	// The parent has a different root of trust. Record the old roots, and issue one last node certificate under them
+	// for agents that pin them.
 	if !slices.ContainsFunc(roots, root.Equal) {
 		joined.Former = append(joined.Former, FormerRoots{
 			Site:  c.Member.Site,

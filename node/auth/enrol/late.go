@@ -63,12 +63,15 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 			return err
 		}
 	}
+	// Use the parent from member.json if the ledger has none, or if it still has the one from before an earlier join.
+	// With a topology document, the ledger's parent is kept.
 	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.HasTopology {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
 	if site.HasTopology && c.IsTop() {
 		return errHasTopology(cfg.Site)
 	}
+	// Changing parents requires that the current parent has revoked this site.
 	if site.Parent != nil && site.Parent.Site.String() != t.GetParent() {
 		if err := c.checkRevokedByParent(ctx, cfg, site.Parent); err != nil {
 			return err
@@ -176,6 +179,8 @@ func (c *Credentials) certifyLate(
 		return key, enrolled, err
 	}
 	singleNode := len(site.Nodes) == 0
+	// Only a site of one node can change its key here. Try the current key first, unless such a site needs a new key or
+	// has saved one in an interrupted run.
 	if !singleNode || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
 		key, enrolled, err := try(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {

@@ -25,6 +25,7 @@ func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, t
 	stream, err := transport.OpenStream(ctx, target, link.KindHeartbeat)
 	if err == nil {
 		defer func() { _ = stream.Close() }() // nothing was sent
+		// The peer's rejection of the stream kind may arrive only with the first read.
 		if err = stream.SetReadDeadline(time.Now().Add(releaseProbeTimeout)); err == nil {
 			_, err = stream.Read(make([]byte, 1))
 		}

@@ -24,6 +24,8 @@ func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identi
 		if i > 0 && peer.Chain[i-1].Role() == identity.RoleSite && peer.Chain[i-1].Site() == c.Site() {
 			break // an earlier root, which only certifies its successor
 		}
+		// Compare with this node's own issuers and its root. A certificate of the same site that has a different key
+		// and is not newer has been replaced.
 		for _, own := range append(s.chain[1:len(s.chain):len(s.chain)], s.root) {
 			if c.Site() == own.Site() && c.Role() == identity.RoleSite && !c.PublicKey().Equal(own.PublicKey()) &&
 				!c.NotBefore().After(own.NotBefore()) {

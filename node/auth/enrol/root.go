@@ -40,6 +40,7 @@ func (c *Credentials) Roots() []*identity.Certificate {
 // succession.
 func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) (changed bool, err error) {
 	known := c.Roots()
+	// Ignore a list that is the same as the known one, or older.
 	if slices.EqualFunc(roots, known, (*identity.Certificate).Equal) ||
 		len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal) {
 		return false, nil

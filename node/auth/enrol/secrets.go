@@ -145,6 +145,7 @@ func (c *Credentials) Adopt(
 			}
 		}
 	}
+	// Never go back to a key that the site abandoned when it joined its parent.
 	if c.isDroppedKey(s.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
