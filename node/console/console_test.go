@@ -54,11 +54,11 @@ func open(t testing.TB, change func(*console.Config)) *desk {
 	d := &desk{
 		t: t,
 		people: user.New(user.Config{
-			Ledger: l.Table("users"),
-			Sealer: sealer,
-			Issuer: "天河区",
-			Rules:  user.DefaultRules(),
-			KiB:    64,
+			Ledger:        l.Table("users"),
+			Sealer:        sealer,
+			Issuer:        "天河区",
+			Rules:         user.DefaultRules(),
+			HashMemoryKiB: 64,
 		}),
 	}
 	proofs := ca.New(ca.Config{Ledger: l.Table("authority"), Sealer: sealer, Site: "天河区"})

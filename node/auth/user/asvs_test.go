@@ -23,7 +23,7 @@ func TestAPasswordIsTakenAsItIsAndKeptCostly(t *testing.T) {
 	}
 
 	cfg := s.cfg
-	cfg.KiB = 0
+	cfg.HashMemoryKiB = 0
 	kept := New(cfg).newVerifier(good)
 	salt := kept[6:][:saltBytes] // behind version and costs
 	if !bytes.HasSuffix(kept, cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(good), salt, 3, 32<<10, 1, 32))) {

@@ -31,11 +31,11 @@ func (svc *Service) AuditNameResolver() func(object string) string {
 
 // DescribeCommand returns the audit object and the audit text for a command. Every replica stores these strings, so
 // they are part of the on-disk format and must never change.
-func DescribeCommand(kind uint16, body, value []byte) (about, text string) {
+func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	var request struct{ Number uint32 }
 	_ = json.Unmarshal(body, &request) // a refused command has no result, but its body may name the account
-	if n := cmp.Or(decodeNumber(value), request.Number); n != 0 {
-		about = auditObject(n)
+	if n := cmp.Or(decodeNumber(result), request.Number); n != 0 {
+		object = auditObject(n)
 	}
 	switch kind {
 	case KindAccount:
@@ -75,8 +75,8 @@ func DescribeCommand(kind uint16, body, value []byte) (about, text string) {
 		var c tokenCommand
 		switch {
 		case json.Unmarshal(body, &c) != nil:
-		case c.Make != nil:
-			text = fmt.Sprintf("token %s made for %s", c.Make.Name, joinWithCommas(c.Make.Rights))
+		case c.Create != nil:
+			text = fmt.Sprintf("token %s made for %s", c.Create.Name, joinWithCommas(c.Create.Rights))
 		default:
 			text = "token ended"
 		}
@@ -88,15 +88,15 @@ func DescribeCommand(kind uint16, body, value []byte) (about, text string) {
 	case KindGroup:
 		var c groupCommand
 		if json.Unmarshal(body, &c) == nil {
-			about, text = "group "+c.Group.Name, c.auditText()
+			object, text = "group "+c.Group.Name, c.auditText()
 		}
 	case KindAdmission:
 		var c admissionCommand
 		if json.Unmarshal(body, &c) == nil {
-			about, text = "admission "+c.Admission.ID, c.auditText()
+			object, text = "admission "+c.Admission.ID, c.auditText()
 		}
 	}
-	return about, text
+	return object, text
 }
 
 func (r *Rules) auditText() string {
@@ -166,7 +166,7 @@ func (c *proofCommand) auditText() string {
 	switch {
 	case c.Reset:
 		return "reset"
-	case c.Password != nil && c.Fresh:
+	case c.Password != nil && c.MustChangePassword:
 		return "first password given"
 	case c.Password != nil:
 		return "password changed"
@@ -178,7 +178,7 @@ func (c *proofCommand) auditText() string {
 		return "new recovery codes"
 	case c.Key != nil:
 		return "signing key made"
-	case c.Spent != nil:
+	case c.UsedRecoveryCode != nil:
 		return "recovery code used"
 	}
 	return AuditProofUsed

@@ -39,28 +39,28 @@ func drawCaptcha() (text string, pngData []byte) {
 		img.Pix[i] = 0xff
 	}
 	phase := rand.Float64() * 2 * math.Pi
-	height := 2 + rand.Float64()*3
-	wave := func(x, y float64) (int, int) { return int(x), int(y + height*math.Sin(phase+x/14)) }
+	amplitude := 2 + rand.Float64()*3
+	wave := func(x, y float64) (int, int) { return int(x), int(y + amplitude*math.Sin(phase+x/14)) }
 	for i := range captchaDigits {
 		n := rand.IntN(len(glyphs))
 		text += string(rune('2' + n))
-		lean := rand.Float64()*0.5 - 0.25
+		slant := rand.Float64()*0.5 - 0.25
 		left := float64(10 + i*29 + rand.IntN(5))
 		top := float64(9 + rand.IntN(5))
 		for y := range 7 * captchaScale {
 			for x := range 5 * captchaScale {
 				if glyphs[n][y/captchaScale]&(0x10>>(x/captchaScale)) != 0 {
-					px, py := wave(left+float64(x)+lean*float64(y-17), top+float64(y))
+					px, py := wave(left+float64(x)+slant*float64(y-17), top+float64(y))
 					img.SetGray(px, py, color.Gray{0x3c})
 				}
 			}
 		}
 	}
 	for range 3 {
-		a := float64(rand.IntN(captchaHeight))
-		b := rand.Float64()*0.6 - 0.3
+		intercept := float64(rand.IntN(captchaHeight))
+		slope := rand.Float64()*0.6 - 0.3
 		for x := range captchaWidth {
-			px, py := wave(float64(x), a+b*float64(x))
+			px, py := wave(float64(x), intercept+slope*float64(x))
 			img.SetGray(px, py, color.Gray{0x50})
 			img.SetGray(px, py+1, color.Gray{0x50})
 		}

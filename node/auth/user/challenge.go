@@ -56,17 +56,17 @@ const (
 // ErrBusy means that the node has reached its limit of logins in progress.
 var ErrBusy = errors.New("too many people are logging in: try again in a minute")
 
-func (s *challengeStore) add(w pendingChallenge, now time.Time) (string, error) {
+func (s *challengeStore) add(challenge pendingChallenge, now time.Time) (string, error) {
 	id := rand.Text()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.pending == nil {
 		s.pending = map[string]pendingChallenge{}
 	}
-	s.evictOldest(w.from, w.user)
+	s.evictOldest(challenge.from, challenge.user)
 	if len(s.pending) >= maxChallenges {
-		for k, w := range s.pending {
-			if now.After(w.until) {
+		for k, challenge := range s.pending {
+			if now.After(challenge.until) {
 				delete(s.pending, k)
 			}
 		}
@@ -74,11 +74,11 @@ func (s *challengeStore) add(w pendingChallenge, now time.Time) (string, error) 
 			return "", ErrBusy
 		}
 	}
-	w.until = now.Add(ticketTTL)
-	if w.purpose == forLink {
-		w.until = now.Add(linkTTL)
+	challenge.until = now.Add(ticketTTL)
+	if challenge.purpose == forLink {
+		challenge.until = now.Add(linkTTL)
 	}
-	s.pending[id] = w
+	s.pending[id] = challenge
 	return id, nil
 }
 
@@ -87,13 +87,13 @@ func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
 	n := 0
 	oldest := ""
 	until := time.Time{}
-	for k, w := range s.pending {
-		if w.from != from || w.user != user {
+	for k, challenge := range s.pending {
+		if challenge.from != from || challenge.user != user {
 			continue
 		}
 		n++
-		if oldest == "" || w.until.Before(until) {
-			oldest, until = k, w.until
+		if oldest == "" || challenge.until.Before(until) {
+			oldest, until = k, challenge.until
 		}
 	}
 	if n >= maxChallengesPerClient {
@@ -106,11 +106,11 @@ func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
 func (s *challengeStore) redeem(id string, now time.Time, keep bool) (pendingChallenge, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w, ok := s.pending[id]
+	challenge, ok := s.pending[id]
 	if !keep {
 		delete(s.pending, id)
 	}
-	return w, ok && now.Before(w.until)
+	return challenge, ok && now.Before(challenge.until)
 }
 
 // NewCaptcha creates a CAPTCHA image, and stores its answer under the returned ID.
@@ -125,13 +125,13 @@ func (svc *Service) NewCaptcha(from netip.Addr) (id string, png []byte, err erro
 // invalidates the ticket or link.
 func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAccount, pendingChallenge, error) {
 	now := time.Now()
-	w, ok := svc.challenges.redeem(id, now, keep)
-	if !ok || w.purpose != p {
-		return nil, w, ErrNoSession
+	challenge, ok := svc.challenges.redeem(id, now, keep)
+	if !ok || challenge.purpose != p {
+		return nil, challenge, ErrNoSession
 	}
-	a, err := svc.loadAccount(w.user)
-	if err == nil && (a.Epoch != w.epoch || checkActive(a, now) != nil) {
-		return nil, w, ErrNoSession
+	a, err := svc.loadAccount(challenge.user)
+	if err == nil && (a.Epoch != challenge.epoch || checkActive(a, now) != nil) {
+		return nil, challenge, ErrNoSession
 	}
-	return a, w, err
+	return a, challenge, err
 }

@@ -20,29 +20,29 @@ func ParseChange(text string) (c Change) {
 	if stopped {
 		c.Stopped = new(strings.TrimSuffix(reason, ", another end"))
 	}
-	list := ""
-	for word := range strings.SplitSeq(text, ", ") {
-		switch first, rest, _ := strings.Cut(word, " "); {
-		case word == "goes on":
+	currentList := ""
+	for item := range strings.SplitSeq(text, ", ") {
+		switch first, rest, _ := strings.Cut(item, " "); {
+		case item == "goes on":
 			c.Stopped = new("")
-			list = ""
-		case word == "" || word == "another end" || first == "from" && rest != "":
-			list = ""
-		case first == "roles" && list == "":
+			currentList = ""
+		case item == "" || item == "another end" || first == "from" && rest != "":
+			currentList = ""
+		case first == "roles" && currentList == "":
 			c.Roles = []Role{}
-			list = first
-			word = rest
-		case first == "groups" && list != first:
+			currentList = first
+			item = rest
+		case first == "groups" && currentList != first:
 			c.Groups = []string{}
-			list = first
-			word = rest
+			currentList = first
+			item = rest
 		}
 		switch {
-		case word == "none":
-		case list == "roles":
-			c.Roles = append(c.Roles, Role(word))
-		case list == "groups":
-			c.Groups = append(c.Groups, word)
+		case item == "none":
+		case currentList == "roles":
+			c.Roles = append(c.Roles, Role(item))
+		case currentList == "groups":
+			c.Groups = append(c.Groups, item)
 		}
 	}
 	return c

@@ -109,11 +109,11 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 
 // FinishOIDC performs the first step of a login for a user who returns from the provider.
 func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (LoginResult, error) {
-	w, ok := svc.challenges.redeem(ticket, time.Now(), false)
-	if !ok || w.purpose != forProvider {
+	challenge, ok := svc.challenges.redeem(ticket, time.Now(), false)
+	if !ok || challenge.purpose != forProvider {
 		return LoginResult{}, ErrNoSession
 	}
-	p, err := w.flow.Finish(ctx, state, code)
+	p, err := challenge.flow.Finish(ctx, state, code)
 	if err != nil {
 		svc.log.Warn("a login through the identity provider has failed", "error", err)
 		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failProvider)
@@ -157,7 +157,7 @@ func (svc *Service) syncExternalAccount(
 	ctx context.Context, p Profile, subject string, c accountCommand,
 ) (*storedAccount, failure) {
 	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
-	c.Charter = defaultConstraints()
+	c.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
 	case errors.Is(err, ErrUnknown):

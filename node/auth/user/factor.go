@@ -46,7 +46,7 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 // used before.
 func (svc *Service) consumeProof(ctx context.Context, kind string, c proofCommand) (string, error) {
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{
-		fmt.Sprintf("proof %d %s %d %x", c.Number, c.Used, c.Step, c.Spent), KindProof, c,
+		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindProof, c,
 	})
 	if errors.Is(err, errAlreadyUsed) {
 		return "", nil
@@ -57,14 +57,14 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c proofComman
 // bindFactor stores a factor that the user has just proved to hold. It returns new recovery codes if the account has
 // none.
 func (svc *Service) bindFactor(
-	ctx context.Context, s *Session, kind, name string, secret []byte, used int64,
+	ctx context.Context, s *Session, kind, name string, secret []byte, lastStep int64,
 ) (codes []string, err error) {
 	c := proofCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
-		ID:     randomText(12),
-		Kind:   kind,
-		Name:   name,
-		Secret: svc.cfg.Sealer.Seal(nil, secret, []byte(factorContext)),
-		Used:   used,
+		ID:       randomText(12),
+		Kind:     kind,
+		Name:     name,
+		Secret:   svc.cfg.Sealer.Seal(nil, secret, []byte(factorContext)),
+		LastStep: lastStep,
 	}}
 	if s.Account.Recovery == 0 {
 		codes, c.Recovery = svc.newRecoveryCodes(s.Account.Number)

@@ -63,13 +63,13 @@ func (svc *Service) codeCheck(given string) factorCheck {
 			return "", err
 		}
 		for _, f := range list {
-			if step := matchingStep(f.Kind, f.Secret, given, now); step > f.Used {
-				return svc.consumeProof(ctx, f.Kind, proofCommand{Number: a.Number, Used: f.ID, Step: step})
+			if step := matchingStep(f.Kind, f.Secret, given, now); step > f.LastStep {
+				return svc.consumeProof(ctx, f.Kind, proofCommand{Number: a.Number, UsedFactorID: f.ID, Step: step})
 			}
 		}
 		spent := svc.recoveryHash(a.Number, given)
 		if slices.ContainsFunc(a.Recovery, func(x []byte) bool { return bytes.Equal(x, spent) }) {
-			return svc.consumeProof(ctx, recoveryFactor, proofCommand{Number: a.Number, Spent: spent})
+			return svc.consumeProof(ctx, recoveryFactor, proofCommand{Number: a.Number, UsedRecoveryCode: spent})
 		}
 		return "", nil
 	}

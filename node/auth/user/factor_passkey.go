@@ -73,13 +73,13 @@ func (svc *Service) challenge(
 
 // BindPasskey stores the key that a device has created in response to OfferPasskey.
 func (svc *Service) BindPasskey(
-	ctx context.Context, s *Session, challenge, name string, answer []byte,
+	ctx context.Context, s *Session, challengeID, name string, answer []byte,
 ) ([]string, error) {
-	w, ok := svc.challenges.redeem(challenge, time.Now(), false)
-	if !ok || w.purpose != forPasskey || w.user != s.Account.Number {
+	pending, ok := svc.challenges.redeem(challengeID, time.Now(), false)
+	if !ok || pending.purpose != forPasskey || pending.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
-	key, count, err := w.ceremony.FinishRegistration(answer)
+	key, count, err := pending.ceremony.FinishRegistration(answer)
 	if err != nil {
 		return nil, invalidf("%v", err)
 	}
@@ -88,38 +88,38 @@ func (svc *Service) BindPasskey(
 
 // AnswerPasskey performs the second step of a login with a device's response to ChallengeTicket.
 func (svc *Service) AnswerPasskey(
-	ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr,
+	ctx context.Context, ticket, challengeID string, answer []byte, from netip.Addr,
 ) (LoginResult, error) {
-	return svc.finishLogin(ctx, ticket, from, svc.passkeyCheck(challenge, answer))
+	return svc.finishLogin(ctx, ticket, from, svc.passkeyCheck(challengeID, answer))
 }
 
 // UnlockWithPasskey unlocks a locked session with a device's response to ChallengeSession.
 func (svc *Service) UnlockWithPasskey(
-	ctx context.Context, token, challenge string, answer []byte, from netip.Addr,
+	ctx context.Context, token, challengeID string, answer []byte, from netip.Addr,
 ) error {
-	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challenge, answer))
+	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challengeID, answer))
 }
 
-func (svc *Service) passkeyCheck(challenge string, answer []byte) factorCheck {
+func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-		w, ok := svc.challenges.redeem(challenge, now, false)
-		if !ok || w.purpose != forPasskey || w.user != a.Number {
+		pending, ok := svc.challenges.redeem(challengeID, now, false)
+		if !ok || pending.purpose != forPasskey || pending.user != a.Number {
 			return "", nil
 		}
-		id, count, err := w.ceremony.FinishLogin(answer)
+		id, count, err := pending.ceremony.FinishLogin(answer)
 		if err != nil {
 			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
 		for _, f := range a.Factors {
 			switch {
 			case f.ID != id:
-			case count == 0 && f.Used == 0: // the device has no signature counter
+			case count == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(count) > f.Used: // a counter that does not increase indicates a cloned device
+			case int64(count) > f.LastStep: // a counter that does not increase indicates a cloned device
 				return svc.consumeProof(ctx, FactorPasskey, proofCommand{
-					Number: a.Number,
-					Used:   id,
-					Step:   int64(count),
+					Number:       a.Number,
+					UsedFactorID: id,
+					Step:         int64(count),
 				})
 			}
 		}

@@ -42,7 +42,7 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 		}
 	}
 	g.Roles = append([]Role{}, union(g.Roles)...)
-	_, err = svc.propose(ctx, KindGroup, groupCommand{Group: g, Charter: rules})
+	_, err = svc.propose(ctx, KindGroup, groupCommand{Group: g, Constraints: rules})
 	return err
 }
 
@@ -53,9 +53,9 @@ func (svc *Service) RemoveGroup(ctx context.Context, name string) error {
 	}
 	// a group grants no administrative role
 	_, err := svc.propose(ctx, KindGroup, groupCommand{
-		Group:   Group{Name: name},
-		Remove:  true,
-		Charter: soleOfficerConstraints(),
+		Group:       Group{Name: name},
+		Remove:      true,
+		Constraints: soleOfficerConstraints(),
 	})
 	return err
 }

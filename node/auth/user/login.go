@@ -81,8 +81,8 @@ type LoginResult struct {
 func (svc *Service) Login(
 	ctx context.Context, name, password, captchaID, captchaAnswer string, from netip.Addr,
 ) (LoginResult, error) {
-	if w, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || w.purpose != forCaptcha ||
-		!strings.EqualFold(w.answer, strings.TrimSpace(captchaAnswer)) {
+	if challenge, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || challenge.purpose != forCaptcha ||
+		!strings.EqualFold(challenge.answer, strings.TrimSpace(captchaAnswer)) {
 		return LoginResult{}, &DeniedError{Step: StepCaptcha}
 	}
 	return svc.LoginWithoutCaptcha(ctx, name, password, from)
@@ -106,13 +106,13 @@ func (svc *Service) LoginWithoutCaptcha(
 		return LoginResult{}, err
 	}
 	defer release()
-	proven, reason := svc.checkPassword(ctx, a, name, password)
+	authenticated, reason := svc.checkPassword(ctx, a, name, password)
 	if reason == "" {
-		reason = svc.checkBarred(proven, time.Now())
+		reason = svc.checkBarred(authenticated, time.Now())
 	}
 	switch reason {
 	case "":
-		return svc.continueLogin(ctx, proven, from, StepPassword)
+		return svc.continueLogin(ctx, authenticated, from, StepPassword)
 	case failPassword:
 		return LoginResult{}, svc.denyAndCount(ctx, a, from, StepPassword, reason)
 	case failDirectory:
@@ -163,7 +163,7 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 
 // dummyVerifier returns a verifier that matches no password, but takes as long to check as a real one.
 func (svc *Service) dummyVerifier() []byte {
-	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, svc.cfg.KiB)
+	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, svc.cfg.HashMemoryKiB)
 	return append(v, make([]byte, saltBytes+verifierBytes)...)
 }
 
@@ -172,11 +172,11 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 	switch {
 	case checkActive(a, now) != nil:
 		return failInactive
-	case a.Locked > now.UnixNano():
+	case a.LockedUntil > now.UnixNano():
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
 		return failUnused
-	case a.Fresh && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
+	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}
 	return ""
@@ -186,13 +186,13 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 // exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	return a.Source != SourceAbove &&
-		now.Sub(timeFromNanos(max(a.Made, a.Seen, a.Set, a.Opened))) > time.Duration(r.DormantDays)*day
+		now.Sub(timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))) > time.Duration(r.DormantDays)*day
 }
 
 // continueLogin continues after the first step. It issues a ticket for the second factor or, if the account has none,
 // starts a session that can only bind one.
 func (svc *Service) continueLogin(
-	ctx context.Context, a *storedAccount, from netip.Addr, first string,
+	ctx context.Context, a *storedAccount, from netip.Addr, firstFactor string,
 ) (LoginResult, error) {
 	account, err := svc.decryptAccount(a)
 	if err != nil {
@@ -201,7 +201,7 @@ func (svc *Service) continueLogin(
 	out := LoginResult{FullName: account.Full, LastLogin: account.Seen, From: account.From}
 	if len(a.Factors) == 0 {
 		svc.throttle.reset(a.Number)
-		out.Token, err = svc.beginSession(ctx, a, from.String(), first, time.Now())
+		out.Token, err = svc.beginSession(ctx, a, from.String(), firstFactor, time.Now())
 		return out, err
 	}
 	for _, f := range a.Factors {
@@ -213,7 +213,7 @@ func (svc *Service) continueLogin(
 		purpose:     forFactor,
 		user:        a.Number,
 		epoch:       a.Epoch,
-		firstFactor: first,
+		firstFactor: firstFactor,
 	}, time.Now())
 	return out, err
 }
@@ -222,7 +222,7 @@ func (svc *Service) continueLogin(
 func (svc *Service) finishLogin(
 	ctx context.Context, ticket string, from netip.Addr, prove factorCheck,
 ) (LoginResult, error) {
-	a, w, err := svc.accountForTicket(ticket, forFactor, true)
+	a, challenge, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
 		return LoginResult{}, err
 	}
@@ -231,7 +231,7 @@ func (svc *Service) finishLogin(
 		return LoginResult{}, err
 	}
 	svc.challenges.redeem(ticket, time.Now(), false)
-	token, err := svc.beginSession(ctx, a, from.String(), w.firstFactor+" and "+kind, time.Now())
+	token, err := svc.beginSession(ctx, a, from.String(), challenge.firstFactor+" and "+kind, time.Now())
 	svc.sessions.unlockSigningKey(gmcrypto.SM3([]byte(token)), a, kind)
 	return LoginResult{Token: token}, err
 }
@@ -246,7 +246,7 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if !a.Fresh || len(a.Factors) > 0 {
+	if !a.MustChangePassword || len(a.Factors) > 0 {
 		return "", errors.New("the account has been used: reset it first")
 	}
 	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.Epoch}, time.Now())
@@ -332,9 +332,9 @@ func (svc *Service) beginAttempt(
 		return nil, err
 	}
 	now := time.Now()
-	until := svc.throttle.lockedUntil(a.Number, timeFromNanos(a.Opened), from, now)
-	if until.IsZero() && a.Locked > now.UnixNano() {
-		until = time.Unix(0, a.Locked)
+	until := svc.throttle.lockedUntil(a.Number, timeFromNanos(a.UnlockedAt), from, now)
+	if until.IsZero() && a.LockedUntil > now.UnixNano() {
+		until = time.Unix(0, a.LockedUntil)
 	}
 	if until.IsZero() {
 		return release, nil
@@ -372,13 +372,13 @@ func (svc *Service) denyWithReason(ctx context.Context, a *storedAccount, from n
 // auditFailure writes a failed login to the audit trail. An unknown name is not recorded, because it may be a password
 // typed into the wrong field.
 func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from netip.Addr, reason failure) {
-	about := "unknown user"
+	object := "unknown user"
 	if a.exists() {
-		about = auditObject(a.Number)
+		object = auditObject(a.Number)
 	} else if reason == failGroup {
-		about = "user of the directory, named in the node's log"
+		object = "user of the directory, named in the node's log"
 	}
-	svc.cfg.Audit.Failed(ctx, from, about, string(reason))
+	svc.cfg.Audit.Failed(ctx, from, object, string(reason))
 }
 
 // withActor returns a context whose audit actor is the user who is logging in.

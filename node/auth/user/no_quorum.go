@@ -24,7 +24,7 @@ const (
 // pendingCommand is an uncommitted command that revokes something: it uses up a code, ends a session or locks an
 // account. It takes effect on this node immediately, and on the others once it is committed.
 type pendingCommand struct {
-	name string
+	key  string
 	kind uint16
 	body any
 }
@@ -35,27 +35,27 @@ type pendingQueue struct {
 	added chan struct{}
 }
 
-func (q *pendingQueue) has(name string) bool {
+func (q *pendingQueue) has(key string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.hasLocked(name)
+	return q.hasLocked(key)
 }
 
-func (q *pendingQueue) hasLocked(name string) bool {
-	return slices.ContainsFunc(q.list, func(x pendingCommand) bool { return x.name == name })
+func (q *pendingQueue) hasLocked(key string) bool {
+	return slices.ContainsFunc(q.list, func(cmd pendingCommand) bool { return cmd.key == key })
 }
 
 // add queues a command. It refuses a duplicate, as the ledger would.
-func (q *pendingQueue) add(x pendingCommand) error {
+func (q *pendingQueue) add(cmd pendingCommand) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
-	case q.hasLocked(x.name):
+	case q.hasLocked(cmd.key):
 		return errAlreadyUsed
 	case len(q.list) >= maxPendingCommands:
 		return fmt.Errorf("%w: %d changes are waiting for the site to regain quorum", ErrBusy, maxPendingCommands)
 	}
-	q.list = append(q.list, x)
+	q.list = append(q.list, cmd)
 	select {
 	case q.added <- struct{}{}:
 	default:
@@ -83,14 +83,14 @@ func isDefinitive(err error) bool {
 }
 
 // proposeOrQueue commits a command, or queues it if the ledger does not answer.
-func (svc *Service) proposeOrQueue(ctx context.Context, d pendingCommand) (queued bool, err error) {
-	if svc.pending.has(d.name) {
+func (svc *Service) proposeOrQueue(ctx context.Context, cmd pendingCommand) (queued bool, err error) {
+	if svc.pending.has(cmd.key) {
 		return false, errAlreadyUsed
 	}
-	if answered, err := svc.tryPropose(ctx, d.kind, d.body); answered {
+	if answered, err := svc.tryPropose(ctx, cmd.kind, cmd.body); answered {
 		return false, err
 	}
-	return true, svc.pending.add(d)
+	return true, svc.pending.add(cmd)
 }
 
 // Run retries the commands that were queued while the ledger was unavailable, until ctx ends.
@@ -114,8 +114,8 @@ func (svc *Service) flushPending(ctx context.Context) bool {
 	svc.pending.mu.Lock()
 	pending := slices.Clone(svc.pending.list)
 	svc.pending.mu.Unlock()
-	for _, d := range pending {
-		if _, err := svc.propose(ctx, d.kind, d.body); !isDefinitive(err) {
+	for _, cmd := range pending {
+		if _, err := svc.propose(ctx, cmd.kind, cmd.body); !isDefinitive(err) {
 			return false
 		}
 		svc.pending.mu.Lock()

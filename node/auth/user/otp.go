@@ -23,7 +23,7 @@ const (
 const (
 	otpStep     = 30 * time.Second
 	otpSkew     = 1 // time steps accepted before and after the current one
-	otpDigits   = 1_000_000
+	otpModulus  = 1_000_000
 	secretBytes = 20
 )
 
@@ -43,7 +43,7 @@ func otpCode(kind string, secret []byte, step int64) string {
 	mac.Write(counter)
 	sum := mac.Sum(nil)
 	at := sum[len(sum)-1] & 15
-	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[at:])&0x7fffffff%otpDigits)
+	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[at:])&0x7fffffff%otpModulus)
 }
 
 // codeSM3 is the code of GM/T 0021-2012 for a key and an input of at least 16 bytes: time, event, challenge.
@@ -53,7 +53,7 @@ func codeSM3(key, input []byte) uint32 {
 	for i := 0; i < len(sum); i += 4 {
 		n += binary.BigEndian.Uint32(sum[i:])
 	}
-	return n % otpDigits
+	return n % otpModulus
 }
 
 // matchingStep returns the time step whose code equals given, or 0 if given matches no currently valid step.

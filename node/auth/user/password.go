@@ -31,7 +31,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if a.Source != "" {
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
-	if !a.Fresh || !s.ByLink() {
+	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
 		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
 			return "", err
@@ -41,7 +41,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if reason := rules.PasswordProblem(newPassword, s.Account.Name); reason != "" {
 		return "", &WeakPasswordError{reason}
 	}
-	for i, v := range append([][]byte{a.Password}, a.Past...) {
+	for i, v := range append([][]byte{a.Password}, a.PastPasswords...) {
 		if i <= rules.PasswordHistory && svc.verifyPassword(newPassword, v) {
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
@@ -70,11 +70,11 @@ func (r Rules) PasswordProblem(password, name string) string {
 	if n := countCharClasses(password); n < r.Classes {
 		return fmt.Sprintf("it has %d of four kinds of letters (a, A, 1, !), want %d", n, r.Classes)
 	}
-	low := strings.ToLower(password)
-	if len(name) > 2 && strings.Contains(low, strings.ToLower(name)) {
+	lower := strings.ToLower(password)
+	if len(name) > 2 && strings.Contains(lower, strings.ToLower(name)) {
 		return "the name is in it"
 	}
-	plain := strings.Map(func(c rune) rune { // undo substitutions such as Passw0rd
+	normalized := strings.Map(func(c rune) rune { // undo substitutions such as Passw0rd
 		switch c {
 		case '0':
 			return 'o'
@@ -88,13 +88,13 @@ func (r Rules) PasswordProblem(password, name string) string {
 			return 's'
 		}
 		return c
-	}, low)
+	}, lower)
 	for _, w := range commonPasswordParts {
-		if strings.Contains(plain, w) && len(password) < len(w)+r.Length {
+		if strings.Contains(normalized, w) && len(password) < len(w)+r.Length {
 			return fmt.Sprintf("%q is among the first that anybody tries", w)
 		}
 	}
-	if longestRun(low) > 4 {
+	if longestRun(lower) > 4 {
 		return "five letters in a row follow one another"
 	}
 	return ""
@@ -156,20 +156,20 @@ const (
 	argonKiB    = 32 << 10
 )
 
-// newVerifier returns the stored form of a password: version, passes, KiB, salt, and the hash keyed with the site's
+// newVerifier returns the stored form of a password: version, passes, HashMemoryKiB, salt, and the hash keyed with the site's
 // pepper. An attacker who steals the ledger also needs the site's key to test any guess.
 func (svc *Service) newVerifier(password string) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails
-	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, svc.cfg.KiB)
+	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, svc.cfg.HashMemoryKiB)
 	v = append(v, salt...)
-	return append(v, svc.hashPassword(password, salt, argonPasses, svc.cfg.KiB)...)
+	return append(v, svc.hashPassword(password, salt, argonPasses, svc.cfg.HashMemoryKiB)...)
 }
 
 // verifyPassword reports whether password matches the verifier v.
 func (svc *Service) verifyPassword(password string, v []byte) bool {
-	const head = 6
-	if len(password) > passwordBytesMax || len(v) < head+saltBytes || v[0] != verifierVersion {
+	const headerBytes = 6
+	if len(password) > passwordBytesMax || len(v) < headerBytes+saltBytes || v[0] != verifierVersion {
 		return false
 	}
 	passes := uint32(v[1])
@@ -177,8 +177,8 @@ func (svc *Service) verifyPassword(password string, v []byte) bool {
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}
-	return subtle.ConstantTimeCompare(v[head+saltBytes:],
-		svc.hashPassword(password, v[head:][:saltBytes], passes, kib)) == 1
+	return subtle.ConstantTimeCompare(v[headerBytes+saltBytes:],
+		svc.hashPassword(password, v[headerBytes:][:saltBytes], passes, kib)) == 1
 }
 
 func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint32) []byte {

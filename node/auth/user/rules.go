@@ -87,8 +87,8 @@ func ApprovalClasses() []ApprovalClass {
 
 // NeedsApproval reports whether actions of class m need two-person approval. Changing the rules needs it as soon as any
 // class does, because one person could otherwise lift the requirement and then act alone.
-func (r Rules) NeedsApproval(m ApprovalClass) bool {
-	return slices.Contains(r.RequireApproval, m) || m == ApproveRules && len(r.RequireApproval) > 0
+func (r Rules) NeedsApproval(class ApprovalClass) bool {
+	return slices.Contains(r.RequireApproval, class) || class == ApproveRules && len(r.RequireApproval) > 0
 }
 
 // InvalidError reports an invalid request.
@@ -113,14 +113,14 @@ func (svc *Service) Rules() Rules {
 
 // SetRules changes the rules on every node of the site.
 func (svc *Service) SetRules(ctx context.Context, r Rules) error {
-	for _, n := range r.Bounds() {
-		if *n.Value < n.Min || *n.Value > n.Max {
-			return invalidf("%s is %d, want %d to %d", n.Name, *n.Value, n.Min, n.Max)
+	for _, bound := range r.Bounds() {
+		if *bound.Value < bound.Min || *bound.Value > bound.Max {
+			return invalidf("%s is %d, want %d to %d", bound.Name, *bound.Value, bound.Min, bound.Max)
 		}
 	}
-	for _, m := range r.RequireApproval {
-		if !slices.Contains(ApprovalClasses(), m) {
-			return invalidf("there is no matter %q for a second person: want %s", m, joinWithCommas(ApprovalClasses()))
+	for _, class := range r.RequireApproval {
+		if !slices.Contains(ApprovalClasses(), class) {
+			return invalidf("there is no matter %q for a second person: want %s", class, joinWithCommas(ApprovalClasses()))
 		}
 	}
 	r.RequireApproval = append([]ApprovalClass{}, union(r.RequireApproval)...)

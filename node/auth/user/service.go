@@ -27,8 +27,8 @@ type Config struct {
 	Rules  Rules        // used until the site sets its own
 	Logger *slog.Logger // nil = discard
 	// waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
-	Settle func(ctx context.Context)
-	KiB    uint32 // memory cost of a password hash; 0 = 32 MiB
+	Settle        func(ctx context.Context)
+	HashMemoryKiB uint32 // memory cost of a password hash; 0 = 32 MiB
 
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
@@ -85,8 +85,8 @@ func New(cfg Config) *Service {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	if cfg.KiB == 0 {
-		cfg.KiB = argonKiB
+	if cfg.HashMemoryKiB == 0 {
+		cfg.HashMemoryKiB = argonKiB
 	}
 	if cfg.Audit == nil {
 		cfg.Audit = nopAudit{}
@@ -161,14 +161,14 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Number:   a.Number,
 		Revision: a.Revision,
 		Roles:    a.roles(),
-		Made:     timeFromNanos(a.Made),
+		Made:     timeFromNanos(a.CreatedAt),
 		Until:    timeFromNanos(a.Until),
 		Stopped:  a.Stopped,
-		Locked:   timeFromNanos(a.Locked),
-		Fresh:    a.Fresh,
+		Locked:   timeFromNanos(a.LockedUntil),
+		Fresh:    a.MustChangePassword,
 		Password: timeFromNanos(a.Set),
 		Recovery: len(a.Recovery),
-		Seen:     timeFromNanos(a.Seen),
+		Seen:     timeFromNanos(a.LastLoginAt),
 		Own:      a.Roles,
 		Groups:   a.Groups,
 		Source:   a.Source,
@@ -267,12 +267,12 @@ func (svc *Service) addAccount(
 	}
 	first := firstPassword()
 	c := accountCommand{
-		Index:   svc.nameIndex(p.Name),
-		Profile: svc.encryptProfile(p),
-		Roles:   roles,
-		Groups:  groups,
-		First:   svc.newVerifier(first),
-		Charter: constraints,
+		Index:         svc.nameIndex(p.Name),
+		Profile:       svc.encryptProfile(p),
+		Roles:         roles,
+		Groups:        groups,
+		FirstPassword: svc.newVerifier(first),
+		Constraints:   constraints,
 	}
 	if !until.IsZero() {
 		ns := until.UnixNano()
@@ -315,20 +315,20 @@ func (p *Profile) check() error {
 // Update changes an account. A change of its roles ends its existing sessions.
 func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Account, error) {
 	old, err := svc.Account(number)
-	constraints, unknown := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
-	if err = errors.Join(err, unknown); err != nil {
+	constraints, rolesErr := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
+	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
 	}
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
 	cmd := accountCommand{
-		Number:  number,
-		If:      c.IfRevision,
-		Roles:   c.Roles,
-		Groups:  c.Groups,
-		Stopped: c.Stopped,
-		Charter: constraints,
+		Number:      number,
+		IfRevision:  c.IfRevision,
+		Roles:       c.Roles,
+		Groups:      c.Groups,
+		Stopped:     c.Stopped,
+		Constraints: constraints,
 	}
 	if c.Profile != nil {
 		c.Profile.Name = old.Name // immutable, because sessions, tokens and the audit identify users by it
@@ -361,7 +361,7 @@ func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err
 	if a.Source == "" {
 		first = firstPassword()
 		c.Password = svc.newVerifier(first)
-		c.Fresh = true
+		c.MustChangePassword = true
 	}
 	if _, err = svc.propose(ctx, KindProof, c); err != nil {
 		return "", err

@@ -52,11 +52,11 @@ func (s *site) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Re
 func open(t *testing.T) *site {
 	s := &site{t: t, real: fsmtest.NewLedger(t, spec())}
 	s.Service = New(Config{
-		Ledger: ledger.New(s.real.FSM, s).Table("users"),
-		Sealer: sealer(t),
-		Issuer: "天河区",
-		Rules:  DefaultRules(),
-		KiB:    64,
+		Ledger:        ledger.New(s.real.FSM, s).Table("users"),
+		Sealer:        sealer(t),
+		Issuer:        "天河区",
+		Rules:         DefaultRules(),
+		HashMemoryKiB: 64,
 	})
 	return s
 }

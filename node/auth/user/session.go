@@ -137,8 +137,8 @@ func (l *localSessions) addUncommitted(digest [32]byte, s sessionRecord) error {
 func (l *localSessions) markActive(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if u, ok := l.activity[digest]; ok {
-		l.activity[digest] = sessionActivity{now, u.authenticated, u.keyUnlocked}
+	if activity, ok := l.activity[digest]; ok {
+		l.activity[digest] = sessionActivity{now, activity.authenticated, activity.keyUnlocked}
 	}
 }
 
@@ -146,8 +146,8 @@ func (l *localSessions) markAuthenticated(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.activity) >= maxLocalSessions {
-		maps.DeleteFunc(l.activity, func(_ [32]byte, u sessionActivity) bool {
-			return now.Sub(u.lastUsed) > idleMinutesMax*time.Minute
+		maps.DeleteFunc(l.activity, func(_ [32]byte, activity sessionActivity) bool {
+			return now.Sub(activity.lastUsed) > idleMinutesMax*time.Minute
 		})
 	}
 	if len(l.activity) < maxLocalSessions {
@@ -187,11 +187,11 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	uncommitted, isUncommitted := svc.sessions.uncommitted[digest]
 	last, known := svc.sessions.activity[digest]
 	svc.sessions.mu.Unlock()
-	var only *sessionRecord
+	var localRecord *sessionRecord
 	if isUncommitted {
-		only = &uncommitted
+		localRecord = &uncommitted
 	}
-	s, a, err := loadCredential(svc, prefixSession, digest, only, func(s *sessionRecord) uint32 { return s.User })
+	s, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(s *sessionRecord) uint32 { return s.User })
 	if err != nil {
 		return nil, err
 	}
@@ -232,7 +232,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 		out.From = string(from)
 	}
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	if a.Fresh || expired && svc.cfg.ReadOnly() == nil { // no change is required while the ledger could not store it
+	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil { // no change is required while the ledger could not store it
 		out.Todo = append(out.Todo, TodoPassword)
 	}
 	if len(a.Factors) == 0 && a.Source != SourceAbove { // a visitor has used two factors at the home site
@@ -266,7 +266,7 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	return &Session{
 		ID:          sessionID(digest),
 		Account:     account,
-		Began:       timeFromNanos(r.Made),
+		Began:       timeFromNanos(r.CreatedAt),
 		Until:       timeFromNanos(r.Until),
 		Token:       r.Name,
 		TokenRights: r.Rights,
@@ -361,7 +361,7 @@ func (svc *Service) Tokens(user uint32) ([]Session, error) {
 			ID:          sessionID(t.digest),
 			Token:       t.Name,
 			TokenRights: t.Rights,
-			Began:       timeFromNanos(t.Made),
+			Began:       timeFromNanos(t.CreatedAt),
 			Until:       timeFromNanos(t.Until),
 			Factors:     t.credentialKind(),
 		})
@@ -420,7 +420,7 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 		}
 	}
 	t.Epoch = a.Epoch
-	t.Made = time.Now().UnixNano()
-	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Make: &t})
+	t.CreatedAt = time.Now().UnixNano()
+	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Create: &t})
 	return err
 }

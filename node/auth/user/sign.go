@@ -26,11 +26,11 @@ const keyUnlockDuration = 2 * time.Minute
 func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if u, ok := l.activity[digest]; ok &&
+	if activity, ok := l.activity[digest]; ok &&
 		(kind == recoveryFactor ||
 			slices.ContainsFunc(a.Factors, func(f storedFactor) bool { return f.Kind == kind })) {
-		u.keyUnlocked = u.authenticated
-		l.activity[digest] = u
+		activity.keyUnlocked = activity.authenticated
+		l.activity[digest] = activity
 	}
 }
 

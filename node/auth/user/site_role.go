@@ -186,8 +186,8 @@ func (a *Account) May(right Right) bool {
 // siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor gets none, because a node
 // of an earlier release may have put an auditor into a group with such a role.
 func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
-	own := siteRolesOf(roles)
-	if len(own) == 0 || slices.Contains(roles, RoleAuditor) {
+	siteRoles := siteRolesOf(roles)
+	if len(siteRoles) == 0 || slices.Contains(roles, RoleAuditor) {
 		return nil
 	}
 	all, err := svc.roleDocuments()
@@ -195,7 +195,7 @@ func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 		svc.log.Error("the site's own roles cannot be read, and give no rights meanwhile", "error", err)
 		return nil
 	}
-	for _, name := range own {
+	for _, name := range siteRoles {
 		if d := all[string(name)]; d != nil {
 			rights = union(rights, d.Rights)
 		}

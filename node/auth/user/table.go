@@ -67,37 +67,37 @@ const (
 	keyDirectories  = 'd'
 )
 
-var keyLast = []byte{'l'}
+var keyLastNumber = []byte{'l'}
 
 // storedAccount is an account as stored in the ledger. Personal details and credentials are encrypted or hashed.
 type storedAccount struct {
-	Number   uint32         `json:"number"`
-	Revision uint32         `json:"revision"` // incremented on each write, for optimistic locking
-	Epoch    uint32         `json:"epoch"`    // sessions of an earlier epoch are invalid
-	Index    []byte         `json:"index"`    // blind index of the name
-	Profile  []byte         `json:"profile"`  // encrypted
-	Roles    []Role         `json:"roles"`
-	Made     int64          `json:"made"`
-	Until    int64          `json:"until,omitempty"`   // when the account expires
-	Stopped  string         `json:"stopped,omitempty"` // the reason that it is disabled
-	Password []byte         `json:"password,omitempty"`
-	Set      int64          `json:"set,omitempty"`   // when the password was set
-	Fresh    bool           `json:"fresh,omitempty"` // the password was set by another person and must be changed first
-	Past     [][]byte       `json:"past,omitempty"`
-	Factors  []storedFactor `json:"factors,omitempty"`
-	Recovery [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
-	Locked   int64          `json:"locked,omitempty"`   // locked until this time
-	Seen     int64          `json:"seen,omitempty"`     // last login
-	From     []byte         `json:"from,omitempty"`     // encrypted source address of the last login
+	Number             uint32         `json:"number"`
+	Revision           uint32         `json:"revision"` // incremented on each write, for optimistic locking
+	Epoch              uint32         `json:"epoch"`    // sessions of an earlier epoch are invalid
+	Index              []byte         `json:"index"`    // blind index of the name
+	Profile            []byte         `json:"profile"`  // encrypted
+	Roles              []Role         `json:"roles"`
+	CreatedAt          int64          `json:"made"`
+	Until              int64          `json:"until,omitempty"`   // when the account expires
+	Stopped            string         `json:"stopped,omitempty"` // the reason that it is disabled
+	Password           []byte         `json:"password,omitempty"`
+	Set                int64          `json:"set,omitempty"`   // when the password was set
+	MustChangePassword bool           `json:"fresh,omitempty"` // the password was set by another person and must be changed first
+	PastPasswords      [][]byte       `json:"past,omitempty"`
+	Factors            []storedFactor `json:"factors,omitempty"`
+	Recovery           [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
+	LockedUntil        int64          `json:"locked,omitempty"`   // locked until this time
+	LastLoginAt        int64          `json:"seen,omitempty"`     // last login
+	From               []byte         `json:"from,omitempty"`     // encrypted source address of the last login
 
-	Opened    int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
-	Groups    []string `json:"groups,omitempty"`
-	Inherited []Role   `json:"inherited,omitempty"` // roles from Groups
-	Source    string   `json:"source,omitempty"`    // the external authenticator; "": a local password
-	Subject   []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
-	Admission string   `json:"admission,omitempty"` // ID of a visitor's admission
-	Passed    int64    `json:"passed,omitempty"`    // issue time of the last pass used
-	Key       []byte   `json:"key,omitempty"`       // encrypted personal signing key
+	UnlockedAt       int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
+	Groups           []string `json:"groups,omitempty"`
+	Inherited        []Role   `json:"inherited,omitempty"` // roles from Groups
+	Source           string   `json:"source,omitempty"`    // the external authenticator; "": a local password
+	Subject          []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
+	Admission        string   `json:"admission,omitempty"` // ID of a visitor's admission
+	LastPassIssuedAt int64    `json:"passed,omitempty"`    // issue time of the last pass used
+	Key              []byte   `json:"key,omitempty"`       // encrypted personal signing key
 }
 
 // roles returns the account's direct roles, followed by those that it has only through groups.
@@ -113,12 +113,12 @@ func (a *storedAccount) roles() []Role {
 
 // storedFactor is a second factor as stored in the ledger.
 type storedFactor struct {
-	ID     string `json:"id"`
-	Kind   string `json:"kind"`
-	Name   string `json:"name,omitempty"`
-	Secret []byte `json:"secret"` // encrypted
-	Added  int64  `json:"added"`
-	Used   int64  `json:"used,omitempty"` // last accepted time step or counter, to prevent replay
+	ID       string `json:"id"`
+	Kind     string `json:"kind"`
+	Name     string `json:"name,omitempty"`
+	Secret   []byte `json:"secret"` // encrypted
+	Added    int64  `json:"added"`
+	LastStep int64  `json:"used,omitempty"` // last accepted time step or counter, to prevent replay
 }
 
 // sessionRecord is a session as stored in the ledger.
@@ -133,12 +133,12 @@ type sessionRecord struct {
 
 // tokenRecord is an API token, which lets a program act for a user with the listed rights.
 type tokenRecord struct {
-	User   uint32  `json:"user"`
-	Epoch  uint32  `json:"epoch"`
-	Name   string  `json:"name"`
-	Rights []Right `json:"rights"`
-	Made   int64   `json:"made"`
-	Until  int64   `json:"until"`
+	User      uint32  `json:"user"`
+	Epoch     uint32  `json:"epoch"`
+	Name      string  `json:"name"`
+	Rights    []Right `json:"rights"`
+	CreatedAt int64   `json:"made"`
+	Until     int64   `json:"until"`
 
 	Certificate bool `json:"certificate,omitempty"` // the credential is a certificate instead of a secret
 }
@@ -146,33 +146,33 @@ type tokenRecord struct {
 // Bodies of the commands.
 type (
 	accountCommand struct {
-		Number    uint32          `json:"number,omitempty"` // 0: create an account
-		If        uint32          `json:"if,omitempty"`     // expected revision; 0: any
-		Index     []byte          `json:"index,omitempty"`
-		Profile   []byte          `json:"profile,omitempty"`
-		Roles     []Role          `json:"roles,omitzero"`  // nil: unchanged
-		Groups    []string        `json:"groups,omitzero"` // nil: unchanged
-		Until     *int64          `json:"until,omitempty"`
-		Stopped   *string         `json:"stopped,omitempty"` // "": enable the account
-		First     []byte          `json:"first,omitempty"`   // verifier of a new account's first password
-		Source    string          `json:"source,omitempty"`
-		Subject   []byte          `json:"subject,omitempty"`
-		Admission string          `json:"admission,omitempty"`
-		Charter   roleConstraints `json:"charter"`
+		Number        uint32          `json:"number,omitempty"` // 0: create an account
+		IfRevision    uint32          `json:"if,omitempty"`     // expected revision; 0: any
+		Index         []byte          `json:"index,omitempty"`
+		Profile       []byte          `json:"profile,omitempty"`
+		Roles         []Role          `json:"roles,omitzero"`  // nil: unchanged
+		Groups        []string        `json:"groups,omitzero"` // nil: unchanged
+		Until         *int64          `json:"until,omitempty"`
+		Stopped       *string         `json:"stopped,omitempty"` // "": enable the account
+		FirstPassword []byte          `json:"first,omitempty"`   // verifier of a new account's first password
+		Source        string          `json:"source,omitempty"`
+		Subject       []byte          `json:"subject,omitempty"`
+		Admission     string          `json:"admission,omitempty"`
+		Constraints   roleConstraints `json:"charter"`
 	}
 	proofCommand struct {
-		Number   uint32        `json:"number"`
-		Password []byte        `json:"password,omitempty"`
-		Fresh    bool          `json:"fresh,omitempty"`
-		Add      *storedFactor `json:"add,omitempty"`
-		Drop     string        `json:"drop,omitempty"`  // ID of a factor to remove
-		Reset    bool          `json:"reset,omitempty"` // remove all factors, recovery codes, sessions and locks
-		Keep     []byte        `json:"keep,omitempty"`  // digest of the session that adds a factor; it stays valid
-		Recovery [][]byte      `json:"recovery,omitempty"`
-		Spent    []byte        `json:"spent,omitempty"` // a recovery code that was used
-		Used     string        `json:"used,omitempty"`  // ID of a factor that was used at Step
-		Step     int64         `json:"step,omitempty"`
-		Key      []byte        `json:"key,omitempty"` // encrypted signing key
+		Number             uint32        `json:"number"`
+		Password           []byte        `json:"password,omitempty"`
+		MustChangePassword bool          `json:"fresh,omitempty"`
+		Add                *storedFactor `json:"add,omitempty"`
+		Drop               string        `json:"drop,omitempty"`  // ID of a factor to remove
+		Reset              bool          `json:"reset,omitempty"` // remove all factors, recovery codes, sessions and locks
+		Keep               []byte        `json:"keep,omitempty"`  // digest of the session that adds a factor; it stays valid
+		Recovery           [][]byte      `json:"recovery,omitempty"`
+		UsedRecoveryCode   []byte        `json:"spent,omitempty"` // a recovery code that was used
+		UsedFactorID       string        `json:"used,omitempty"`  // ID of a factor that was used at Step
+		Step               int64         `json:"step,omitempty"`
+		Key                []byte        `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
 		Digest []byte         `json:"digest"`
@@ -188,7 +188,7 @@ type (
 	}
 	tokenCommand struct {
 		Digest []byte       `json:"digest"`
-		Make   *tokenRecord `json:"make,omitempty"` // nil: revoke the token
+		Create *tokenRecord `json:"make,omitempty"` // nil: revoke the token
 	}
 )
 
@@ -278,20 +278,20 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	if err != nil {
 		return 0, err
 	}
-	if c.If != 0 && c.If != a.Revision {
+	if c.IfRevision != 0 && c.IfRevision != a.Revision {
 		return 0, refuse(codeStale, "somebody else changed the account meanwhile")
 	}
-	managed := c.Charter.isManager(a)
-	roles := union(a.roles())
+	wasManager := c.Constraints.isManager(a)
+	oldRoles := union(a.roles())
 	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
-	if c.Stopped != nil || !slices.Equal(roles, union(a.roles())) {
+	if c.Stopped != nil || !slices.Equal(oldRoles, union(a.roles())) {
 		a.Epoch++
 	}
-	if managed && !c.Charter.isManager(a) &&
+	if wasManager && !c.Constraints.isManager(a) &&
 		!slices.ContainsFunc(readAccounts(b), func(x *storedAccount) bool {
-			return x.Number != a.Number && c.Charter.isManager(x)
+			return x.Number != a.Number && c.Constraints.isManager(x)
 		}) {
 		return 0, refuse(codeLastRemaining, "nobody else may manage accounts: give somebody that right first")
 	}
@@ -318,7 +318,7 @@ func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 	if c.Admission != "" {
 		a.Admission = c.Admission
 	}
-	return inheritRoles(a, readGroups(b), &c.Charter)
+	return inheritRoles(a, readGroups(b), &c.Constraints)
 }
 
 // addAccount creates an account.
@@ -330,17 +330,17 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 		return 0, refuse(codeNameTaken, "the name is taken")
 	}
 	a := &storedAccount{
-		Number:  decodeNumber(b.Get(keyLast)) + 1,
-		Index:   c.Index,
-		Source:  c.Source,
-		Subject: c.Subject,
-		Made:    at.UnixNano(),
-		Epoch:   1,
+		Number:    decodeNumber(b.Get(keyLastNumber)) + 1,
+		Index:     c.Index,
+		Source:    c.Source,
+		Subject:   c.Subject,
+		CreatedAt: at.UnixNano(),
+		Epoch:     1,
 	}
-	if c.First != nil {
-		a.Password = c.First
-		a.Set = a.Made
-		a.Fresh = true
+	if c.FirstPassword != nil {
+		a.Password = c.FirstPassword
+		a.Set = a.CreatedAt
+		a.MustChangePassword = true
 	}
 	if a.Number > accountsMax {
 		return 0, refuse(codeFull, "%d accounts were made here: more are not possible", accountsMax)
@@ -349,7 +349,7 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 		return 0, err
 	}
 	n := binary.BigEndian.AppendUint32(nil, a.Number)
-	return a.Number, errors.Join(b.Put(keyLast, n), b.Put(nameKey(c.Index), n), writeAccount(b, a))
+	return a.Number, errors.Join(b.Put(keyLastNumber, n), b.Put(nameKey(c.Index), n), writeAccount(b, a))
 }
 
 func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) {
@@ -359,19 +359,19 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	}
 	if c.Password != nil {
 		if a.Password != nil {
-			a.Past = append([][]byte{a.Password}, a.Past[:min(len(a.Past), maxPasswordHistory-1)]...)
+			a.PastPasswords = append([][]byte{a.Password}, a.PastPasswords[:min(len(a.PastPasswords), maxPasswordHistory-1)]...)
 		}
 		a.Password = c.Password
 		a.Set = at.UnixNano()
-		a.Fresh = c.Fresh
+		a.MustChangePassword = c.MustChangePassword
 		a.Epoch = a.Epoch + 1
-		a.Locked = 0
+		a.LockedUntil = 0
 	}
 	if c.Reset {
 		a.Factors = nil
 		a.Recovery = nil
-		a.Locked = 0
-		a.Opened = at.UnixNano()
+		a.LockedUntil = 0
+		a.UnlockedAt = at.UnixNano()
 		a.Epoch = a.Epoch + 1
 	}
 	if c.Reset || c.Key != nil { // an administrator who resets an account must not gain its signing key
@@ -393,7 +393,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	if c.Recovery != nil {
 		a.Recovery = c.Recovery
 	}
-	if c.Spent != nil && !removeValue(&a.Recovery, c.Spent) || c.Used != "" && !a.advanceReplayCounter(c.Used, c.Step) {
+	if c.UsedRecoveryCode != nil && !removeValue(&a.Recovery, c.UsedRecoveryCode) || c.UsedFactorID != "" && !a.advanceReplayCounter(c.UsedFactorID, c.Step) {
 		return 0, errAlreadyUsed
 	}
 	if c.Add != nil && len(a.Factors) == 1 { // end other password-only sessions, which must not gain full access
@@ -409,17 +409,17 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 
 // advanceReplayCounter raises the last used step of a factor, and reports whether step was new.
 func (a *storedAccount) advanceReplayCounter(factor string, step int64) bool {
-	counter := &a.Passed
+	counter := &a.LastPassIssuedAt
 	if factor != passFactor {
 		i := slices.IndexFunc(a.Factors, func(f storedFactor) bool { return f.ID == factor })
 		if i < 0 {
 			return false
 		}
-		counter = &a.Factors[i].Used
+		counter = &a.Factors[i].LastStep
 	}
-	fresh := step > *counter
+	isNew := step > *counter
 	*counter = max(*counter, step)
-	return fresh
+	return isNew
 }
 
 func applyLock(b *bbolt.Bucket, at time.Time, c *lockCommand) (uint32, error) {
@@ -427,9 +427,9 @@ func applyLock(b *bbolt.Bucket, at time.Time, c *lockCommand) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	a.Locked = c.Until
+	a.LockedUntil = c.Until
 	if c.Until == 0 {
-		a.Opened = at.UnixNano()
+		a.UnlockedAt = at.UnixNano()
 	}
 	return a.Number, writeAccount(b, a)
 }

@@ -52,9 +52,9 @@ type admissionRecord struct {
 // Bodies of the commands.
 type (
 	groupCommand struct {
-		Group   Group           `json:"group"`
-		Remove  bool            `json:"remove,omitempty"`
-		Charter roleConstraints `json:"charter"`
+		Group       Group           `json:"group"`
+		Remove      bool            `json:"remove,omitempty"`
+		Constraints roleConstraints `json:"charter"`
 	}
 	admissionCommand struct {
 		Admission admissionRecord `json:"admission"`
@@ -76,26 +76,26 @@ func readGroups(b *bbolt.Bucket) map[string]*Group {
 }
 
 // inheritRoles recomputes the roles that an account gets from its groups.
-func inheritRoles(a *storedAccount, all map[string]*Group, c *roleConstraints) error {
+func inheritRoles(a *storedAccount, groups map[string]*Group, c *roleConstraints) error {
 	a.Inherited = nil
 	for _, name := range a.Groups {
-		if all[name] == nil {
+		if groups[name] == nil {
 			return refuse(codeMissing, "there is no group %q", name)
 		}
-		a.Inherited = union(a.Inherited, all[name].Roles)
+		a.Inherited = union(a.Inherited, groups[name].Roles)
 	}
 	return c.check(a.roles())
 }
 
 func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
-	all, name := readGroups(b), c.Group.Name
+	groups, name := readGroups(b), c.Group.Name
 	switch {
-	case all[name] == nil && c.Remove:
+	case groups[name] == nil && c.Remove:
 		return 0, refuse(codeMissing, "there is no group %q", name)
-	case all[name] == nil && len(all) >= groupsMax:
+	case groups[name] == nil && len(groups) >= groupsMax:
 		return 0, refuse(codeFull, "%d groups are as many as a site may have", groupsMax)
 	}
-	all[name] = &c.Group
+	groups[name] = &c.Group
 	members := slices.DeleteFunc(readAccounts(b), func(a *storedAccount) bool {
 		return !slices.Contains(a.Groups, name)
 	})
@@ -104,7 +104,7 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		if c.Remove {
 			a.Groups = slices.DeleteFunc(a.Groups, func(g string) bool { return g == name })
 		}
-		if err := inheritRoles(a, all, &c.Charter); err != nil {
+		if err := inheritRoles(a, groups, &c.Constraints); err != nil {
 			return 0, err
 		}
 		if !slices.Equal(before, a.roles()) {

@@ -24,9 +24,9 @@ func SkipNumbersCommand() []byte {
 // time, so that two restores of one backup differ.
 func (RestoreTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	const gap = 100
-	last := int64(decodeNumber(tx.Bucket().Get(keyLast)))
+	last := int64(decodeNumber(tx.Bucket().Get(keyLastNumber)))
 	if spread := (accountsMax - last - gap) / 4; spread > 0 {
 		last += gap + max(c.At.UnixNano()/int64(100*time.Millisecond), 0)%spread
 	}
-	return nil, tx.Bucket().Put(keyLast, binary.BigEndian.AppendUint32(nil, uint32(last)))
+	return nil, tx.Bucket().Put(keyLastNumber, binary.BigEndian.AppendUint32(nil, uint32(last)))
 }

@@ -37,26 +37,26 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 		a); err != nil {
 		return 0, err
 	}
-	a.Seen = at.UnixNano()
+	a.LastLoginAt = at.UnixNano()
 	a.From = c.Begin.From
 	return a.Number, errors.Join(writeAccount(b, a), putByDigest(b, prefixSession, c.Digest, c.Begin))
 }
 
 func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, error) {
-	if c.Make == nil {
+	if c.Create == nil {
 		t, _ := getRecord[tokenRecord](b, prefixToken, c.Digest)
 		return t.User, b.Delete(digestKey(prefixToken, c.Digest))
 	}
-	a, err := readAccount(b, c.Make.User)
+	a, err := readAccount(b, c.Create.User)
 	if err != nil {
 		return 0, err
 	}
 	if err := pruneRecords(b, prefixToken, expiry, tokensMax-1,
-		func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until },
+		func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.CreatedAt, t.Until },
 		a); err != nil {
 		return 0, err
 	}
-	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Make)
+	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
 }
 
 // pruneRecords deletes the expired sessions or tokens under prefix. Of account a, it also deletes those of an earlier

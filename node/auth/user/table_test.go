@@ -18,8 +18,8 @@ func spec() fsm.Spec { return fsm.Spec{Name: "users", Kinds: Kinds(), Table: New
 func TestTable(t *testing.T) {
 	at, n := time.Unix(1_800_000_000, 0).UTC(), byte(0)
 	command := func(kind uint16, body any) ledger.Command {
-		if c, ok := body.(accountCommand); ok && c.Charter.Exclusive == nil {
-			c.Charter = defaultConstraints()
+		if c, ok := body.(accountCommand); ok && c.Constraints.Exclusive == nil {
+			c.Constraints = defaultConstraints()
 			body = c
 		}
 		b, err := json.Marshal(body)
@@ -81,15 +81,15 @@ func TestTable(t *testing.T) {
 			"user 2: account made, roles duty, analyst",
 		},
 		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLastRemaining, ""},
-		{command(KindAccount, accountCommand{Number: 2, If: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
+		{command(KindAccount, accountCommand{Number: 2, IfRevision: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
 		{
-			command(KindAccount, accountCommand{Number: 2, If: 1, Stopped: &stopped, Until: &until}),
+			command(KindAccount, accountCommand{Number: 2, IfRevision: 1, Stopped: &stopped, Until: &until}),
 			0,
 			"user 2: stopped: left, another end",
 		},
 		{command(KindAccount, accountCommand{Number: 9}), codeUnknown, ""},
 		{
-			command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), Fresh: true}),
+			command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), MustChangePassword: true}),
 			0,
 			"user 1: first password given",
 		},
@@ -103,10 +103,10 @@ func TestTable(t *testing.T) {
 			0,
 			"user 1: second factor added: totp",
 		},
-		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), 0, "user 1: one-time proof used"},
-		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), codeAlreadyUsed, ""},
-		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), 0, "user 1: recovery code used"},
-		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), codeAlreadyUsed, ""},
+		{command(KindProof, proofCommand{Number: 1, UsedFactorID: "f", Step: 7}), 0, "user 1: one-time proof used"},
+		{command(KindProof, proofCommand{Number: 1, UsedFactorID: "f", Step: 7}), codeAlreadyUsed, ""},
+		{command(KindProof, proofCommand{Number: 1, UsedRecoveryCode: []byte("r")}), 0, "user 1: recovery code used"},
+		{command(KindProof, proofCommand{Number: 1, UsedRecoveryCode: []byte("r")}), codeAlreadyUsed, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(1)}), codeStale, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(4)}), 0, "user 1: logged in with "},
 		{command(KindSession, sessionCommand{Digest: digest("a")}), 0, "user 1: logged out"},
@@ -120,7 +120,7 @@ func TestTable(t *testing.T) {
 		{
 			command(KindToken, tokenCommand{
 				Digest: digest("t"),
-				Make:   &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until},
+				Create: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until},
 			}),
 			0,
 			"user 1: token backup made for system",
@@ -146,12 +146,12 @@ func TestTable(t *testing.T) {
 		{command(KindDirectories, settingCommand{Value: []byte(`"c2VhbGVk"`), AuditText: "none"}), 0, ": none"},
 		// What a node of another version proposes is judged by that version's roles, at every node.
 		{
-			command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Charter: later}),
+			command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Constraints: later}),
 			codeConflict,
 			"",
 		},
 		{
-			command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Charter: later}),
+			command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Constraints: later}),
 			0,
 			"user 1: roles security, auditor",
 		},

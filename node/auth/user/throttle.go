@@ -46,7 +46,7 @@ func (l *loginThrottle) acquire(ctx context.Context, account uint32) (release fu
 
 // failureCount tracks consecutive failures.
 type failureCount struct {
-	n     int
+	count int
 	last  time.Time
 	until time.Time // locked until then
 }
@@ -106,7 +106,7 @@ func (l *loginThrottle) recordFailure(
 }
 
 func countFailure[K comparable](
-	m map[K]*failureCount, key K, maxFailures, minutes int, now time.Time,
+	m map[K]*failureCount, key K, maxFailures, lockoutMinutes int, now time.Time,
 ) (int, time.Time) {
 	t := m[key]
 	if t == nil {
@@ -116,15 +116,15 @@ func countFailure[K comparable](
 		t = &failureCount{}
 		m[key] = t
 	}
-	if now.Sub(t.last) > time.Duration(max(minutes, 1))*time.Minute {
-		t.n = 0
+	if now.Sub(t.last) > time.Duration(max(lockoutMinutes, 1))*time.Minute {
+		t.count = 0
 	}
-	t.n, t.last = t.n+1, now
-	if t.n < maxFailures {
-		return maxFailures - t.n, time.Time{}
+	t.count, t.last = t.count+1, now
+	if t.count < maxFailures {
+		return maxFailures - t.count, time.Time{}
 	}
-	t.n = 0
-	t.until = now.Add(time.Duration(minutes) * time.Minute)
+	t.count = 0
+	t.until = now.Add(time.Duration(lockoutMinutes) * time.Minute)
 	return 0, t.until
 }
 

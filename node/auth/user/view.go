@@ -11,7 +11,7 @@ import (
 )
 
 // view reads the table, and converts a refusal for an unknown account to ErrUnknown.
-func (svc *Service) view(f func(t *bbolt.Bucket) error) error {
+func (svc *Service) view(f func(bucket *bbolt.Bucket) error) error {
 	err := svc.cfg.Ledger.View(f)
 	var r *ledger.Refusal
 	if errors.As(err, &r) && r.Code == codeUnknown {
@@ -22,8 +22,8 @@ func (svc *Service) view(f func(t *bbolt.Bucket) error) error {
 
 // loadAccount returns the account with the given number.
 func (svc *Service) loadAccount(n uint32) (a *storedAccount, err error) {
-	err = svc.view(func(t *bbolt.Bucket) (err error) {
-		a, err = readAccount(t, n)
+	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
+		a, err = readAccount(bucket, n)
 		return err
 	})
 	return a, err
@@ -31,8 +31,8 @@ func (svc *Service) loadAccount(n uint32) (a *storedAccount, err error) {
 
 // loadAccountByName returns the account with the given login name.
 func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error) {
-	err = svc.view(func(t *bbolt.Bucket) (err error) {
-		a, err = readAccountByName(t, svc.nameIndex(name))
+	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
+		a, err = readAccountByName(bucket, svc.nameIndex(name))
 		return err
 	})
 	return a, err
@@ -41,13 +41,13 @@ func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error)
 // loadAllAccounts returns all accounts, and the number of valid sessions of each.
 func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessions map[uint32]int, err error) {
 	sessions = map[uint32]int{}
-	err = svc.view(func(t *bbolt.Bucket) error {
-		list = readAccounts(t)
+	err = svc.view(func(bucket *bbolt.Bucket) error {
+		list = readAccounts(bucket)
 		epochs := map[uint32]uint32{}
 		for _, a := range list {
 			epochs[a.Number] = a.Epoch
 		}
-		forEachRecord(t, prefixSession, func(_ []byte, s *sessionRecord) {
+		forEachRecord(bucket, prefixSession, func(_ []byte, s *sessionRecord) {
 			if s.Until > now.UnixNano() && s.Epoch == epochs[s.User] {
 				sessions[s.User]++
 			}
@@ -60,8 +60,8 @@ func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessi
 // NumbersUsed returns how many of the site's account numbers are assigned or were skipped. It returns 0 while the
 // ledger cannot be read.
 func (svc *Service) NumbersUsed() (n uint64) {
-	_ = svc.view(func(t *bbolt.Bucket) error { // reading the accounts reports this error
-		n = uint64(decodeNumber(t.Get(keyLast)))
+	_ = svc.view(func(bucket *bbolt.Bucket) error { // reading the accounts reports this error
+		n = uint64(decodeNumber(bucket.Get(keyLastNumber)))
 		return nil
 	})
 	return n
@@ -70,19 +70,19 @@ func (svc *Service) NumbersUsed() (n uint64) {
 // loadCredential returns the session or token with the given digest, and its account. If uncommitted is not nil, it is
 // a record that exists only in memory, and is used instead of the stored one.
 func loadCredential[T any](
-	b *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32,
+	svc *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32,
 ) (r T, a *storedAccount, err error) {
-	err = b.view(func(t *bbolt.Bucket) (err error) {
+	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
 		ok := uncommitted != nil
 		if ok {
 			r = *uncommitted
 		} else {
-			r, ok = getRecord[T](t, prefix, digest[:])
+			r, ok = getRecord[T](bucket, prefix, digest[:])
 		}
 		if !ok {
 			return ErrNoSession
 		}
-		a, err = readAccount(t, user(&r))
+		a, err = readAccount(bucket, user(&r))
 		return err
 	})
 	return r, a, err
@@ -96,12 +96,12 @@ type sessionEntry struct {
 
 // sessionsOf returns the valid sessions of an account that are stored in the ledger.
 func (svc *Service) sessionsOf(user uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
-	err = svc.view(func(t *bbolt.Bucket) (err error) {
-		a, err = readAccount(t, user)
+	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
+		a, err = readAccount(bucket, user)
 		if err != nil {
 			return err
 		}
-		forEachRecord(t, prefixSession, func(digest []byte, s *sessionRecord) {
+		forEachRecord(bucket, prefixSession, func(digest []byte, s *sessionRecord) {
 			if s.User == user && s.Epoch == a.Epoch && s.Until > now.UnixNano() {
 				list = append(list, sessionEntry{[32]byte(digest), *s})
 			}
@@ -119,12 +119,12 @@ type tokenEntry struct {
 
 // tokensOf returns the valid tokens of an account.
 func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err error) {
-	err = svc.view(func(t *bbolt.Bucket) error {
-		a, err := readAccount(t, user)
+	err = svc.view(func(bucket *bbolt.Bucket) error {
+		a, err := readAccount(bucket, user)
 		if err != nil {
 			return err
 		}
-		forEachRecord(t, prefixToken, func(digest []byte, r *tokenRecord) {
+		forEachRecord(bucket, prefixToken, func(digest []byte, r *tokenRecord) {
 			if r.User == user && r.Epoch == a.Epoch && r.Until > now.UnixNano() {
 				list = append(list, tokenEntry{[32]byte(digest), *r})
 			}
@@ -136,8 +136,8 @@ func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err
 
 // loadSetting reads one of the site's settings into v. If the setting is not stored, v is unchanged.
 func (svc *Service) loadSetting(key byte, v any) error {
-	return svc.view(func(t *bbolt.Bucket) error {
-		if raw := t.Get([]byte{key}); raw != nil {
+	return svc.view(func(bucket *bbolt.Bucket) error {
+		if raw := bucket.Get([]byte{key}); raw != nil {
 			return json.Unmarshal(raw, v)
 		}
 		return nil
@@ -145,10 +145,10 @@ func (svc *Service) loadSetting(key byte, v any) error {
 }
 
 // listRecords returns all records under a prefix.
-func listRecords[T any](b *Service, prefix byte) ([]T, error) {
+func listRecords[T any](svc *Service, prefix byte) ([]T, error) {
 	list := []T{}
-	err := b.view(func(t *bbolt.Bucket) error {
-		forEachRecord(t, prefix, func(_ []byte, r *T) { list = append(list, *r) })
+	err := svc.view(func(bucket *bbolt.Bucket) error {
+		forEachRecord(bucket, prefix, func(_ []byte, r *T) { list = append(list, *r) })
 		return nil
 	})
 	return list, err

@@ -126,9 +126,9 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 }
 
 // LoginVisitor logs in the bearer of a pass, if a valid admission covers that user.
-func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Addr) (LoginResult, error) {
+func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from netip.Addr) (LoginResult, error) {
 	now := time.Now()
-	p, err := assertion.Verify(text, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
+	p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
 	if err != nil {
 		svc.auditFailure(ctx, nil, from, failPass)
 		return LoginResult{}, &DeniedError{Step: StepExternal, Reason: err.Error()}
@@ -141,21 +141,21 @@ func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Ad
 	if i < 0 {
 		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failAdmission)
 	}
-	terms := accountCommand{
+	cmd := accountCommand{
 		Source:    SourceAbove,
 		Admission: all[i].ID,
 		Roles:     all[i].grants(p),
 		Until:     new(all[i].Until.UnixNano()),
 	}
 	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), Full: p.Full, Unit: p.Unit},
-		visitorName(p), terms)
+		visitorName(p), cmd)
 	if reason == "" {
 		reason = svc.checkBarred(a, now)
 	}
 	if reason != "" {
 		return LoginResult{}, svc.denyWithReason(ctx, a, from, reason)
 	}
-	if _, err := svc.attemptProof(ctx, a, from, StepExternal, svc.passCheck(text)); err != nil {
+	if _, err := svc.attemptProof(ctx, a, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
 		return LoginResult{}, err
 	}
 	token, err := svc.beginSession(ctx, a, from.String(), passFactor+" of "+p.From.String(), now)
@@ -165,15 +165,15 @@ func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Ad
 // visitorName returns the name of a visitor's account.
 func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String() }
 
-func (svc *Service) passCheck(text string) factorCheck {
+func (svc *Service) passCheck(encodedPass string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-		p, err := assertion.Verify(text, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
+		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
 		if err == nil && a.Source == SourceAbove && slices.Equal(a.Index, svc.nameIndex(visitorName(p))) &&
-			p.Issued.UnixNano() > a.Passed {
+			p.Issued.UnixNano() > a.LastPassIssuedAt {
 			return svc.consumeProof(ctx, passFactor, proofCommand{
-				Number: a.Number,
-				Used:   passFactor,
-				Step:   p.Issued.UnixNano(),
+				Number:       a.Number,
+				UsedFactorID: passFactor,
+				Step:         p.Issued.UnixNano(),
 			})
 		}
 		return "", nil
