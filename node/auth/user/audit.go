@@ -30,7 +30,7 @@ func (svc *Service) AuditNameResolver() func(object string) string {
 }
 
 // DescribeCommand returns the audit object and the audit text for a command. Every replica stores these strings, so
-// they are part of the on-disk format and must never change.
+// they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
 func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	var request struct{ Number uint32 }
 	_ = json.Unmarshal(body, &request) // a refused command has no result, but its body may name the account
@@ -151,9 +151,11 @@ func (c *accountCommand) auditText() string {
 	if c.Stopped != nil && *c.Stopped != "" {
 		parts = append(parts, "stopped: "+*c.Stopped)
 	} else if c.Stopped != nil {
+		// The account was enabled again.
 		parts = append(parts, "goes on")
 	}
 	if c.Until != nil {
+		// The account's expiry time was changed.
 		parts = append(parts, "another end")
 	}
 	if len(parts) == 0 {

@@ -56,6 +56,7 @@ func drawCaptcha() (text string, pngData []byte) {
 			}
 		}
 	}
+	// Draw three wavy lines across the digits.
 	for range 3 {
 		intercept := float64(rand.IntN(captchaHeight))
 		slope := rand.Float64()*0.6 - 0.3

@@ -38,7 +38,7 @@ type pendingChallenge struct {
 	purpose     purpose
 	from        netip.Prefix // the client's source, while the user is unknown
 	user        uint32       // the account number, once it is known
-	epoch       uint32       // the account's epoch when the challenge was issued
+	epoch       uint32       // the account's Epoch when the challenge was issued; it increases when the password or the roles change
 	answer      string       // the CAPTCHA text
 	firstFactor string       // the factor used in the first step
 	ceremony    *passkey.Ceremony
@@ -56,6 +56,7 @@ const (
 // ErrBusy means that the node has reached its limit of logins in progress.
 var ErrBusy = errors.New("too many people are logging in: try again in a minute")
 
+// add stores a challenge under a new random ID, and returns the ID. It returns ErrBusy if the store is full.
 func (s *challengeStore) add(challenge pendingChallenge, now time.Time) (string, error) {
 	id := rand.Text()
 	s.mu.Lock()
@@ -121,8 +122,9 @@ func (svc *Service) NewCaptcha(from netip.Addr) (id string, png []byte, err erro
 	return id, png, err
 }
 
-// accountForTicket returns the account that a ticket or link belongs to. A later change of the password or the roles
-// invalidates the ticket or link.
+// accountForTicket returns the account that a ticket (the ID of a challenge for the second factor) or login link
+// belongs to. It consumes the ticket or link unless keep is set. A later change of the password or the roles
+// invalidates either.
 func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAccount, pendingChallenge, error) {
 	now := time.Now()
 	challenge, ok := svc.challenges.redeem(id, now, keep)

@@ -15,6 +15,10 @@ func NumberOf(object string) (n uint32) {
 
 // ParseChange parses the roles, groups and stop reason from the audit text of a KindAccount command. The text does not
 // include the other fields.
+//
+// The text is a comma-separated list such as "roles duty, analyst, groups none, stopped: left". "roles" and "groups"
+// each begin a list that continues over the following items. "goes on" means that the account was enabled again,
+// "another end" that its expiry changed, and "from" names its external source.
 func ParseChange(text string) (c Change) {
 	text, reason, stopped := strings.Cut(text, "stopped: ")
 	if stopped {

@@ -1,8 +1,8 @@
 // Package user manages the accounts of a site: identities, authorization by role, and authentication.
 //
-// Accounts are a table of the ledger, so every node of the site has them, and a county can log its users in while it is
-// disconnected from its parent. Credentials (password verifiers and one-time code secrets) are encrypted before they
-// are proposed, like every secret in the ledger.
+// Accounts are a table of the ledger (the site's Raft-replicated state), so every node of the site has them, and a
+// county can log its users in while it is disconnected from its parent. Credentials (password verifiers and one-time
+// code secrets) are encrypted before they are proposed, like every secret in the ledger.
 //
 // The package defines roles and rights (right.go, site_role.go), groups, the login rules (rules.go) and second factors
 // (factor.go, and one file for each kind). A user may also be authenticated by an external directory (external.go) or

@@ -160,11 +160,13 @@ func (svc *Service) syncExternalAccount(
 	c.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
+	// There is no account of that name yet, so the command creates one.
 	case errors.Is(err, ErrUnknown):
 		c.Index, c.Profile, err = svc.nameIndex(p.Name), svc.encryptProfile(p), p.check()
 	case err != nil:
 	case !bytes.Equal(a.Subject, c.Subject):
 		return nil, failName
+	// The account is already up to date.
 	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) &&
 		(c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
 		return a, ""

@@ -42,8 +42,8 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 	return list, nil
 }
 
-// consumeProof records that a one-time proof was used. Like a factorCheck it returns kind, or "" if the proof had been
-// used before.
+// consumeProof records that a one-time proof (a code, a recovery code, a passkey counter or a pass) was used, so that
+// it cannot be replayed. Like a factorCheck it returns kind, or "" if the proof had been used before.
 func (svc *Service) consumeProof(ctx context.Context, kind string, c proofCommand) (string, error) {
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{
 		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindProof, c,
@@ -54,8 +54,8 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c proofComman
 	return kind, err
 }
 
-// bindFactor stores a factor that the user has just proved to hold. It returns new recovery codes if the account has
-// none.
+// bindFactor stores a factor that the user has just proved to hold. lastStep is the time step or signature counter of
+// that proof. It returns new recovery codes if the account has none.
 func (svc *Service) bindFactor(
 	ctx context.Context, s *Session, kind, name string, secret []byte, lastStep int64,
 ) (codes []string, err error) {

@@ -55,6 +55,8 @@ func normalizeCode(code string) string {
 	return strings.ToLower(strings.NewReplacer(" ", "", "-", "").Replace(code))
 }
 
+// codeCheck returns a check that accepts a one-time code from a later time step than the last one used, or an unused
+// recovery code.
 func (svc *Service) codeCheck(given string) factorCheck {
 	given = normalizeCode(given)
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {

@@ -26,6 +26,7 @@ func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
 
 // ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
 func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
+	// Keep the ticket, because the second step still needs it.
 	a, _, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
 		return Challenge{}, err
@@ -71,7 +72,8 @@ func (svc *Service) challenge(
 	return Challenge{ID: id, Options: c.Options}, err
 }
 
-// BindPasskey stores the key that a device has created in response to OfferPasskey.
+// BindPasskey stores the key that a device has created in response to OfferPasskey. It returns new recovery codes if
+// the account has none.
 func (svc *Service) BindPasskey(
 	ctx context.Context, s *Session, challengeID, name string, answer []byte,
 ) ([]string, error) {
@@ -100,6 +102,8 @@ func (svc *Service) UnlockWithPasskey(
 	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challengeID, answer))
 }
 
+// passkeyCheck returns a check that consumes the challenge and verifies the device's answer. The check returns "" and
+// no error if the answer is rejected.
 func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		pending, ok := svc.challenges.redeem(challengeID, now, false)

@@ -25,7 +25,7 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles) // a group grants no administrative role
+	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles) // a group grants no administrative role, so the laxer constraints are safe
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,8 @@ func (svc *Service) RemoveGroup(ctx context.Context, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	// a group grants no administrative role
+	// Use the laxer constraints, which accept a member who holds both administrator roles. That is safe, because a
+	// group grants no administrative role.
 	_, err := svc.propose(ctx, KindGroup, groupCommand{
 		Group:       Group{Name: name},
 		Remove:      true,

@@ -93,9 +93,10 @@ func (svc *Service) LoginWithoutCaptcha(
 	ctx context.Context, name, password string, from netip.Addr,
 ) (LoginResult, error) {
 	a, err := svc.loadAccountByName(name)
-	// unknown names are throttled like real accounts
+	// An unknown name gets a placeholder account, so that it is throttled like a real one.
 	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit}
-	// these have no password, so wrong passwords must not lock them
+	// Accounts from a site above or from OpenID have no password, so wrong passwords must not lock them. They use the
+	// placeholder too.
 	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {
 		a = placeholder
 	} else if err != nil {
@@ -116,7 +117,8 @@ func (svc *Service) LoginWithoutCaptcha(
 	case failPassword:
 		return LoginResult{}, svc.denyAndCount(ctx, a, from, StepPassword, reason)
 	case failDirectory:
-		// looks like a wrong password, to hide which accounts are local; locks neither account nor source
+		// Respond as for a wrong password, to hide which accounts are local. The failure counts only against the
+		// placeholder, so it locks neither the account nor the source address.
 		svc.auditFailure(ctx, a, from, reason)
 		left, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
 		return LoginResult{}, &DeniedError{AttemptsLeft: left, Until: until, Step: StepPassword}
@@ -139,6 +141,7 @@ func (svc *Service) checkPassword(
 		verifier = svc.dummyVerifier()
 	}
 	switch matches := svc.verifyPassword(password, verifier); {
+	// An unknown name may belong to an LDAP user who has not logged in here before.
 	case !a.exists() || a.Source == SourceLDAP:
 		return svc.loginLDAP(ctx, name, password)
 	case matches && a.Password != nil:
@@ -153,7 +156,7 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 		case reason == "":
 			return StepPassword, nil
 		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength:
-			// short enough to be a code, so it counts as a guess even if the directory failed
+			// Input that is short enough to be a code counts as a wrong guess even if the directory failed.
 			return "", nil
 		default:
 			return "", &DeniedError{Step: StepExternal, Reason: string(reason)}
@@ -182,8 +185,8 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 	return ""
 }
 
-// isDormant reports whether the account has been unused for so long that an administrator must unlock it. Visitors are
-// exempt, because their home site checks this.
+// isDormant reports whether the account has been unused for so long that an administrator must unlock it. Users from a
+// site above are exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	return a.Source != SourceAbove &&
 		now.Sub(timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))) > time.Duration(r.DormantDays)*day
@@ -230,6 +233,7 @@ func (svc *Service) finishLogin(
 	if err != nil {
 		return LoginResult{}, err
 	}
+	// Consume the ticket only now, so that the user can retry after a wrong code.
 	svc.challenges.redeem(ticket, time.Now(), false)
 	token, err := svc.beginSession(ctx, a, from.String(), challenge.firstFactor+" and "+kind, time.Now())
 	svc.sessions.unlockSigningKey(gmcrypto.SM3([]byte(token)), a, kind)
@@ -252,7 +256,7 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.Epoch}, time.Now())
 }
 
-// LoginWithLink logs in with the secret from [Service.Link].
+// LoginWithLink logs in with the secret from [Service.NewLoginLink].
 func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.Addr) (LoginResult, error) {
 	a, _, err := svc.accountForTicket(link, forLink, false)
 	if err != nil {
@@ -265,7 +269,8 @@ func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.A
 	return LoginResult{Token: token}, err
 }
 
-// UnlockSession unlocks a locked session with the password, a code, or a visitor's new pass.
+// UnlockSession unlocks a locked session. proof is the password, a code or, for a user from a site above, a new pass
+// signed by that site.
 func (svc *Service) UnlockSession(ctx context.Context, token, proof string, from netip.Addr) error {
 	return svc.unlockSession(ctx, token, from,
 		func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {

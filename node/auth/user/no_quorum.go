@@ -22,7 +22,8 @@ const (
 )
 
 // pendingCommand is an uncommitted command that revokes something: it uses up a code, ends a session or locks an
-// account. It takes effect on this node immediately, and on the others once it is committed.
+// account. It takes effect on this node immediately, and on the others once it is committed. key identifies the revoked
+// thing, so that duplicates are detected.
 type pendingCommand struct {
 	key  string
 	kind uint16
@@ -77,6 +78,7 @@ func (svc *Service) tryPropose(ctx context.Context, kind uint16, body any) (answ
 	return true, err
 }
 
+// isDefinitive reports whether err is the ledger's final answer (success or refusal), so that a retry would not help.
 func isDefinitive(err error) bool {
 	var refusal *ledger.Refusal
 	return err == nil || errors.As(err, &refusal) || errors.Is(err, ErrUnknown) || errors.Is(err, ledger.ErrInvalid)

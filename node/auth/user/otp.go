@@ -42,6 +42,7 @@ func otpCode(kind string, secret []byte, step int64) string {
 	mac := hmac.New(sha1.New, secret)
 	mac.Write(counter)
 	sum := mac.Sum(nil)
+	// This is the dynamic truncation of RFC 4226, section 5.3.
 	at := sum[len(sum)-1] & 15
 	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[at:])&0x7fffffff%otpModulus)
 }

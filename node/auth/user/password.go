@@ -56,6 +56,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if err != nil {
 		return "", err
 	}
+	// The new session is marked as a renewal, so it is not audited as a login.
 	return svc.startSession(ctx, a, s.From, s.Factors, true, time.Now())
 }
 
@@ -90,6 +91,7 @@ func (r Rules) PasswordProblem(password, name string) string {
 		return c
 	}, lower)
 	for _, w := range commonPasswordParts {
+		// A common word is allowed if the rest of the password is long enough by itself.
 		if strings.Contains(normalized, w) && len(password) < len(w)+r.Length {
 			return fmt.Sprintf("%q is among the first that anybody tries", w)
 		}

@@ -88,6 +88,7 @@ func (r Role) IsAdministrative() bool {
 func defaultConstraints() (c roleConstraints) {
 	for i, a := range Roles() {
 		if slices.Contains(a.Rights(), RightUsers) {
+			// A site must keep at least one account with a role that can manage users.
 			c.Managers = append(c.Managers, a)
 		}
 		for _, b := range Roles()[i+1:] {

@@ -85,8 +85,8 @@ func ApprovalClasses() []ApprovalClass {
 	return []ApprovalClass{ApprovePolicies, ApproveSites, ApproveSystem, ApproveUsers, ApproveRaw}
 }
 
-// NeedsApproval reports whether actions of class m need two-person approval. Changing the rules needs it as soon as any
-// class does, because one person could otherwise lift the requirement and then act alone.
+// NeedsApproval reports whether actions of the class need two-person approval. Changing the rules needs it as soon as
+// any class does, because one person could otherwise lift the requirement and then act alone.
 func (r Rules) NeedsApproval(class ApprovalClass) bool {
 	return slices.Contains(r.RequireApproval, class) || class == ApproveRules && len(r.RequireApproval) > 0
 }

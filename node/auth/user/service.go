@@ -46,7 +46,9 @@ type Audit interface {
 	// client.
 	WithUserActor(ctx context.Context, s *Session) context.Context
 	WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context
+	// Happened records a successful action on an object.
 	Happened(ctx context.Context, object, what string)
+	// Failed records a failed login from an address, with the reason.
 	Failed(ctx context.Context, from netip.Addr, object, why string)
 }
 
@@ -134,6 +136,7 @@ type Account struct {
 	Password time.Time // when the password was set; zero: none yet
 	Factors  []Factor
 	Recovery int // unused recovery codes
+	// Seen and From are the time and the source address of the last login.
 	Seen     time.Time
 	From     string
 	Sessions int
@@ -243,7 +246,8 @@ type Change struct {
 	Stopped    *string
 }
 
-// Add creates an account and returns its first password, which must be changed at the first login.
+// Add creates an account that expires at until, or never if until is zero. It returns the account and its first
+// password, which must be changed at the first login.
 func (svc *Service) Add(
 	ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string,
 ) (Account, string, error) {
@@ -319,6 +323,8 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
 	}
+	// The roles and groups of an external account come from its source. For a user from a site above, so does the
+	// expiry.
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}

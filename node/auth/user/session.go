@@ -18,7 +18,7 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// These are the tasks that a session must complete before it may do anything else.
+// Values of Session.Todo: the tasks that a session must complete before it may do anything else.
 const (
 	TodoPassword = "password" // change the password
 	TodoFactor   = "factor"   // bind a second factor
@@ -26,15 +26,16 @@ const (
 
 // Session is the login of a user, or of a program that acts for a user.
 type Session struct {
-	ID          string // public identifier for lists; not the secret token
-	Account     Account
-	Began       time.Time
-	Until       time.Time
-	From        string
-	Factors     string
-	Todo        []string
-	Locked      bool // a factor is required to continue
-	Stale       bool // the last authentication is too old for sensitive actions
+	ID      string // public identifier for lists; not the secret token
+	Account Account
+	Began   time.Time
+	Until   time.Time
+	From    string
+	Factors string
+	Todo    []string
+	Locked  bool // a factor is required to continue
+	Stale   bool // the last authentication is too old for sensitive actions
+	// Token is the name of the API token, not its secret. It is empty for a user's login.
 	Token       string
 	TokenRights []Right // the rights that a token is limited to
 
@@ -95,6 +96,8 @@ func (svc *Service) beginSession(
 	return svc.startSession(ctx, a, from, factors, false, now)
 }
 
+// startSession implements beginSession. renewed marks a session that replaces one after a password change, and is not a
+// new login. Without a quorum, the session exists only on this node.
 func (svc *Service) startSession(
 	ctx context.Context, a *storedAccount, from, factors string, renewed bool, now time.Time,
 ) (string, error) {
@@ -195,6 +198,8 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The account's Epoch increases to end all of its sessions. A pending command under the session's ID is a logout
+	// that is not yet committed.
 	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || checkActive(a, now) != nil ||
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
@@ -232,10 +237,10 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 		out.From = string(from)
 	}
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil { // no change is required while the ledger could not store it
+	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil { // an expired password need not be changed while the ledger is read-only
 		out.Todo = append(out.Todo, TodoPassword)
 	}
-	if len(a.Factors) == 0 && a.Source != SourceAbove { // a visitor has used two factors at the home site
+	if len(a.Factors) == 0 && a.Source != SourceAbove { // a user from a site above has already used two factors there
 		out.Todo = append(out.Todo, TodoFactor)
 	}
 	return out, nil

@@ -39,8 +39,8 @@ const (
 // AuditRolePrefix is the prefix of the audit object for a site-defined role.
 const AuditRolePrefix = "role "
 
-// reservedRoleNames would be misread: the first by the command line and the audit trail, and the others, which are the
-// Chinese names of built-in roles, by the approver of a change.
+// reservedRoleNames cannot be used for site-defined roles. The command line and the audit trail use "none" for an empty
+// list. The others are the Chinese names of built-in roles, which would mislead the approver of a change.
 var reservedRoleNames = []Role{"none", "系统管理员", "安全管理员", "审计员", "值班员", "分析员", "领导", "单位"}
 
 // IsBuiltIn reports whether r is a built-in role rather than a site-defined one.

@@ -95,8 +95,8 @@ type storedAccount struct {
 	Inherited        []Role   `json:"inherited,omitempty"` // roles from Groups
 	Source           string   `json:"source,omitempty"`    // the external authenticator; "": a local password
 	Subject          []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
-	Admission        string   `json:"admission,omitempty"` // ID of a visitor's admission
-	LastPassIssuedAt int64    `json:"passed,omitempty"`    // issue time of the last pass used
+	Admission        string   `json:"admission,omitempty"` // ID of the Admission that lets this user from a site above log in
+	LastPassIssuedAt int64    `json:"passed,omitempty"`    // issue time of the last pass (signed login from a site above) that was used
 	Key              []byte   `json:"key,omitempty"`       // encrypted personal signing key
 }
 
@@ -289,6 +289,7 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	if c.Stopped != nil || !slices.Equal(oldRoles, union(a.roles())) {
 		a.Epoch++
 	}
+	// Refuse to remove the last account that can manage accounts.
 	if wasManager && !c.Constraints.isManager(a) &&
 		!slices.ContainsFunc(readAccounts(b), func(x *storedAccount) bool {
 			return x.Number != a.Number && c.Constraints.isManager(x)
@@ -393,6 +394,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	if c.Recovery != nil {
 		a.Recovery = c.Recovery
 	}
+	// Consume the recovery code or the one-time step, and refuse the command if it was used before.
 	if c.UsedRecoveryCode != nil && !removeValue(&a.Recovery, c.UsedRecoveryCode) || c.UsedFactorID != "" && !a.advanceReplayCounter(c.UsedFactorID, c.Step) {
 		return 0, errAlreadyUsed
 	}

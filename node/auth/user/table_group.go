@@ -40,7 +40,7 @@ func (c *roleConstraints) isManager(a *storedAccount) bool {
 		slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
 }
 
-// admissionRecord is an Admission as stored in the ledger.
+// admissionRecord is an Admission, which lets users of a site above log in here, as stored in the ledger.
 type admissionRecord struct {
 	ID    string `json:"id"`
 	Site  string `json:"site"`
@@ -107,6 +107,7 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		if err := inheritRoles(a, groups, &c.Constraints); err != nil {
 			return 0, err
 		}
+		// A new epoch ends the account's sessions.
 		if !slices.Equal(before, a.roles()) {
 			a.Epoch++
 		}

@@ -8,9 +8,10 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// RestoreTable replaces Table while a backup is restored. It treats KindRules as a command to skip account numbers,
-// because the audit trail at the sites above attributes the numbers assigned after the backup to other users. No node
-// ever applies that command: the restored site starts from the snapshot taken after it.
+// RestoreTable replaces Table while a backup is restored. It treats KindRules as a command to skip account numbers.
+// Numbers that were assigned after the backup must not be reused, because the audit trail at the sites above already
+// attributes them to other users. No running node ever applies that command, because the restored site starts from a
+// snapshot taken after it.
 type RestoreTable struct{}
 
 // SkipNumbersCommand returns the body of the command that RestoreTable applies.

@@ -12,6 +12,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
+// applySession stores a new session if c.Begin is set. Otherwise it ends all sessions of c.User by advancing the
+// account's epoch or, if that is 0, the one session with c.Digest.
 func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {

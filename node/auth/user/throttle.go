@@ -105,6 +105,8 @@ func (l *loginThrottle) recordFailure(
 	return countFailure(l.byAccount, account, r.Failures, r.LockoutMinutes, now)
 }
 
+// countFailure counts a failure for key. It returns the attempts left and, if there are none, the end of the lockout.
+// The count restarts after lockoutMinutes without a failure.
 func countFailure[K comparable](
 	m map[K]*failureCount, key K, maxFailures, lockoutMinutes int, now time.Time,
 ) (int, time.Time) {

@@ -125,7 +125,8 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 	return p.Sign(svc.cfg.Signer)
 }
 
-// LoginVisitor logs in the bearer of a pass, if a valid admission covers that user.
+// LoginVisitor logs in the bearer of a pass, which is a site's signed statement about one of its users. A valid
+// admission must cover that user.
 func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from netip.Addr) (LoginResult, error) {
 	now := time.Now()
 	p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
@@ -165,6 +166,8 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 // visitorName returns the name of a visitor's account.
 func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String() }
 
+// passCheck returns a check that accepts a pass only if it names the account's user and is newer than the last pass
+// used.
 func (svc *Service) passCheck(encodedPass string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
