@@ -16,11 +16,11 @@ var ErrDenied = errors.New("the directory does not know this name and password")
 
 // Person is a user as described by a directory.
 type Person struct {
-	Subject string // stable ID that distinguishes successive holders of a name
-	Name    string
-	Full    string
-	Unit    string
-	Groups  []string
+	Subject  string // stable ID that distinguishes successive holders of a name
+	Name     string
+	FullName string
+	Unit     string
+	Groups   []string
 }
 
 // Directories holds the identity providers that a site trusts.
@@ -71,11 +71,11 @@ func (d Directories) KeepSecrets(old Directories) {
 
 // newTLSConfig returns a TLS configuration that trusts the PEM certificates in root, or the system's roots if root is
 // empty.
-func newTLSConfig(root string) (*tls.Config, error) {
+func newTLSConfig(rootPEM string) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
-	if root != "" {
+	if rootPEM != "" {
 		c.RootCAs = x509.NewCertPool()
-		if !c.RootCAs.AppendCertsFromPEM([]byte(root)) {
+		if !c.RootCAs.AppendCertsFromPEM([]byte(rootPEM)) {
 			return nil, errors.New("root holds no certificate in PEM")
 		}
 	}

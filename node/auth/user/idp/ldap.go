@@ -51,42 +51,42 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	if err != nil {
 		return Person{}, fmt.Errorf("reach %s: %w", l.URL, err)
 	}
-	e, err := l.find(conn, name)
+	entry, err := l.find(conn, name)
 	if err != nil {
 		return Person{}, err
 	}
-	if err := conn.Bind(e.DN, password); ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
+	if err := conn.Bind(entry.DN, password); ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
 		return Person{}, ErrDenied
 	} else if err != nil {
 		return Person{}, fmt.Errorf("try a password at %s: %w", l.URL, err)
 	}
-	value := e.GetEqualFoldAttributeValue
+	value := entry.GetEqualFoldAttributeValue
 	return Person{
-		Subject: cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))), strings.ToLower(e.DN)),
-		Name:    value(l.attribute()),
-		Full:    cmp.Or(value("displayName"), value("cn")),
-		Unit:    cmp.Or(value("department"), value("ou")),
-		Groups:  e.GetEqualFoldAttributeValues("memberOf"),
+		Subject:  cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))), strings.ToLower(entry.DN)),
+		Name:     value(l.attribute()),
+		FullName: cmp.Or(value("displayName"), value("cn")),
+		Unit:     cmp.Or(value("department"), value("ou")),
+		Groups:   entry.GetEqualFoldAttributeValues("memberOf"),
 	}, nil
 }
 
 // dial returns a connection that is closed when ctx ends.
 func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
-	u, badURL := url.Parse(l.URL)
-	secure, badRoot := newTLSConfig(l.Root)
-	if err := errors.Join(badURL, badRoot); err != nil {
+	u, urlErr := url.Parse(l.URL)
+	tlsConfig, rootErr := newTLSConfig(l.Root)
+	if err := errors.Join(urlErr, rootErr); err != nil {
 		return nil, err
 	}
-	secure.ServerName = u.Hostname()
+	tlsConfig.ServerName = u.Hostname()
 	conn, err := ldap.DialURL(l.URL, ldap.DialWithDialer(&net.Dialer{Timeout: loginTimeout}),
-		ldap.DialWithTLSConfig(secure))
+		ldap.DialWithTLSConfig(tlsConfig))
 	if err != nil {
 		return nil, err
 	}
 	conn.SetTimeout(loginTimeout)
 	context.AfterFunc(ctx, func() { _ = conn.Close() }) // no written data can be lost
 	if u.Scheme == "ldap" && (l.Root != "" || !isLoopback(u.Hostname())) {
-		err = conn.StartTLS(secure)
+		err = conn.StartTLS(tlsConfig)
 	}
 	return conn, err
 }

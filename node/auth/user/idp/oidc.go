@@ -59,14 +59,14 @@ type Flow struct {
 
 // Begin discovers the provider's endpoints and starts a login.
 func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
-	secure, err := newTLSConfig(o.Root)
+	tlsConfig, err := newTLSConfig(o.Root)
 	if err != nil {
 		return nil, err
 	}
 	f := &Flow{state: rand.Text(), nonce: rand.Text(), verifier: oauth2.GenerateVerifier()}
 	f.client = egress.NewClient(egress.Options{
 		Guard:    egress.Service,
-		TLS:      secure,
+		TLS:      tlsConfig,
 		Redirect: egress.FollowRedirects,
 		Timeout:  loginTimeout,
 	})
@@ -113,10 +113,10 @@ func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 		return Person{}, fmt.Errorf("read the provider's token: %w", err)
 	}
 	return Person{
-		Subject: token.Issuer + " " + token.Subject,
-		Name:    cmp.Or(claims.Name, token.Subject),
-		Full:    claims.Full,
-		Groups:  claims.Groups,
+		Subject:  token.Issuer + " " + token.Subject,
+		Name:     cmp.Or(claims.Name, token.Subject),
+		FullName: claims.Full,
+		Groups:   claims.Groups,
 	}, nil
 }
 
