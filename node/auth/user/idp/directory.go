@@ -19,8 +19,9 @@ type Person struct {
 	Subject  string // stable ID that distinguishes successive holders of a name
 	Name     string
 	FullName string
-	Unit     string
-	Groups   []string
+	// Unit is the person's department.
+	Unit   string
+	Groups []string
 }
 
 // Directories holds the identity providers that a site trusts.
@@ -55,7 +56,7 @@ func (d Directories) Public() Directories {
 }
 
 // KeepSecrets copies omitted secrets from old, unless they would then be sent to a different server than the one they
-// were entered for.
+// were entered for. The server counts as the same if its URL and its trusted root certificates are unchanged.
 func (d Directories) KeepSecrets(old Directories) {
 	if current, previous := d.LDAP,
 		old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL &&

@@ -15,10 +15,13 @@ import (
 
 // LDAP configures how users are looked up in an LDAP directory.
 type LDAP struct {
-	URL       string `json:"url" maxLength:"256" doc:"ldaps://host, or ldap://host with StartTLS"`
-	Root      string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the server is believed; empty: the system's roots"`
-	Reader    string `json:"reader,omitempty" maxLength:"512" doc:"DN of the account that searches; empty: anybody may"`
-	Password  string `json:"password,omitempty" maxLength:"256" doc:"of that account; never shown again"`
+	URL string `json:"url" maxLength:"256" doc:"ldaps://host, or ldap://host with StartTLS"`
+	// Root holds the CA certificates, in PEM, against which the server's certificate is verified.
+	Root string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the server is believed; empty: the system's roots"`
+	// Reader and Password are the credentials for searching. If Reader is empty, the search is anonymous.
+	Reader   string `json:"reader,omitempty" maxLength:"512" doc:"DN of the account that searches; empty: anybody may"`
+	Password string `json:"password,omitempty" maxLength:"256" doc:"of that account; never shown again"`
+	// Base is the DN under which users are searched.
 	Base      string `json:"base" maxLength:"512" doc:"DN below which people stand"`
 	Attribute string `json:"attribute,omitempty" maxLength:"64" doc:"holds the name to log in with: uid, or sAMAccountName in Active Directory"`
 }
@@ -85,12 +88,14 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 	}
 	conn.SetTimeout(loginTimeout)
 	context.AfterFunc(ctx, func() { _ = conn.Close() }) // no written data can be lost
+	// Only a loopback server without configured root certificates is used without TLS.
 	if u.Scheme == "ldap" && (l.Root != "" || !isLoopback(u.Hostname())) {
 		err = conn.StartTLS(tlsConfig)
 	}
 	return conn, err
 }
 
+// find returns the user's entry, or ErrDenied unless exactly one entry has that name.
 func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 	if l.Reader != "" {
 		if err := conn.Bind(l.Reader, l.Password); err != nil {

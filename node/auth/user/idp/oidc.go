@@ -21,13 +21,18 @@ const maxResponseBytes = 1 << 20
 
 // OIDC configures a trusted OpenID provider.
 type OIDC struct {
-	Title    string   `json:"title" maxLength:"64" doc:"as the login page calls it"`
-	Issuer   string   `json:"issuer" maxLength:"256"`
-	Root     string   `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the provider is believed; empty: the system's roots"`
-	Client   string   `json:"client" maxLength:"256"`
-	Secret   string   `json:"secret,omitempty" maxLength:"256" doc:"never shown again"`
-	Redirect string   `json:"redirect" maxLength:"256" doc:"the console's /login, as registered with the provider"`
-	Scopes   []string `json:"scopes,omitempty" maxItems:"8" doc:"besides openid and profile, where the claim groups needs one"`
+	// Title is the provider's name on the login page.
+	Title  string `json:"title" maxLength:"64" doc:"as the login page calls it"`
+	Issuer string `json:"issuer" maxLength:"256"`
+	// Root holds the CA certificates, in PEM, against which the provider's certificate is verified.
+	Root string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the provider is believed; empty: the system's roots"`
+	// Client and Secret are the OAuth client ID and client secret.
+	Client   string `json:"client" maxLength:"256"`
+	Secret   string `json:"secret,omitempty" maxLength:"256" doc:"never shown again"`
+	Redirect string `json:"redirect" maxLength:"256" doc:"the console's /login, as registered with the provider"`
+	// Scopes are requested in addition to openid and profile. Some providers send the groups claim only for a certain
+	// scope.
+	Scopes []string `json:"scopes,omitempty" maxItems:"8" doc:"besides openid and profile, where the claim groups needs one"`
 }
 
 func isSecureURL(text string) bool {
@@ -135,8 +140,8 @@ func (g *groups) UnmarshalJSON(claim []byte) error {
 	return nil
 }
 
-// guardedTransport applies the rule for the provider's own URL to every URL that the provider names, and limits the
-// size of responses.
+// guardedTransport refuses every URL that is neither HTTPS nor loopback, including those that the provider names, and
+// limits the size of responses.
 type guardedTransport struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
