@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	personLabel  gmcrypto.Label = "fengsui personal signature v1"
-	witnessLabel gmcrypto.Label = "fengsui signature witness v1"
+	personLabel           gmcrypto.Label = "fengsui personal signature v1"
+	countersignatureLabel gmcrypto.Label = "fengsui signature witness v1"
 )
 
 // Statement identifies the document and the case step that a person signs.
@@ -72,7 +72,7 @@ func Sign(c Claim, key *gmcrypto.PrivateKey, site assertion.Signer) (s *Signatur
 	if err != nil {
 		return nil, fmt.Errorf("sign %s: %w", c.Case, err)
 	}
-	s.Witness, err = site.Sign(witnessLabel, digest[:])
+	s.Witness, err = site.Sign(countersignatureLabel, digest[:])
 	if err != nil {
 		return nil, fmt.Errorf("witness a signature under %s: %w", c.Case, err)
 	}
@@ -99,7 +99,7 @@ func (s *Signature) Verify(trust assertion.Trust) error {
 		return fmt.Errorf("no site of this tree attests the signature: %w", err)
 	}
 	if site.Role != identity.RoleSite || site.Site != s.Site ||
-		site.Key.Verify(witnessLabel, digest[:], s.Witness) != nil {
+		site.Key.Verify(countersignatureLabel, digest[:], s.Witness) != nil {
 		return fmt.Errorf("site %.12q does not attest the signature", s.Site)
 	}
 	return nil
