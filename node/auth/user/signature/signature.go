@@ -40,10 +40,12 @@ type Claim struct {
 	Statement
 	Site identity.Site `json:"site"`
 	Name string        `json:"name"` // account name
-	Full string        `json:"full,omitempty"`
-	Unit string        `json:"unit,omitempty"`
-	At   time.Time     `json:"at"`
-	Key  []byte        `json:"key"`
+	// Full is the person's full name, and Unit is their department.
+	Full string    `json:"full,omitempty"`
+	Unit string    `json:"unit,omitempty"`
+	At   time.Time `json:"at"`
+	// Key is the person's public key.
+	Key []byte `json:"key"`
 }
 
 // Signature is a Claim with its signatures. It contains personal data, so encrypt it before proposing it to the ledger.
