@@ -83,9 +83,9 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 	}, "", func(f *command.Flags) command.Action {
 		var approvalClasses command.List
 		f.Var(&approvalClasses, "second", "what takes a second person")
-		wanted := map[string]*int{}
-		for _, b := range new(user.Rules).Bounds() {
-			wanted[b.Name] = f.Int(b.Name, 0, fmt.Sprintf("%d to %d", b.Min, b.Max))
+		flagValues := map[string]*int{}
+		for _, rule := range new(user.Rules).Bounds() {
+			flagValues[rule.Name] = f.Int(rule.Name, 0, fmt.Sprintf("%d to %d", rule.Min, rule.Max))
 		}
 		return func(ctx context.Context, c *api.Client) error {
 			roles, err := c.Roles(ctx)
@@ -100,11 +100,11 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 				rules.RequireApproval = parseListFlag[user.ApprovalClass](approvalClasses)
 			}
 			var shown []any
-			for _, b := range rules.Bounds() {
-				if given[b.Name] {
-					*b.Value, changed = *wanted[b.Name], true
+			for _, rule := range rules.Bounds() {
+				if given[rule.Name] {
+					*rule.Value, changed = *flagValues[rule.Name], true
 				}
-				shown = append(shown, ruleName(f, b.Name), f.Sprintf("%d (%d to %d)", *b.Value, b.Min, b.Max))
+				shown = append(shown, ruleName(f, rule.Name), f.Sprintf("%d (%d to %d)", *rule.Value, rule.Min, rule.Max))
 			}
 			if changed {
 				if err := c.SetLoginRules(ctx, rules); err != nil {
@@ -247,17 +247,17 @@ in their own console and present it at this one. Prints the admission's id.
 		var roles command.List
 		f.Var(&roles, "role", "what they may do here")
 		name := f.String("name", "", "by which they log in at home")
-		valid := f.Duration("for", 0, "how long, up to a year")
+		duration := f.Duration("for", 0, "how long, up to a year")
 		f.Alias("duration", "for")
 		return func(ctx context.Context, c *api.Client) error {
-			if roles == nil || *valid == 0 {
+			if roles == nil || *duration == 0 {
 				return command.Usagef("want --role and --duration")
 			}
 			a, err := c.Admit(ctx, user.Admission{
 				Site:  f.Args[0],
 				Name:  *name,
 				Roles: parseListFlag[user.Role](roles),
-				Until: time.Now().Add(*valid),
+				Until: time.Now().Add(*duration),
 			})
 			if err == nil {
 				_, err = fmt.Fprintln(f.Env.Stdout, a.ID)

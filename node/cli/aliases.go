@@ -24,9 +24,9 @@ var listedNames = map[string]string{
 
 // listedName returns the name that help lists for a noun or a command, given any of its spellings.
 func listedName(name string) string {
-	noun, verb, two := strings.Cut(name, " ")
+	noun, verb, hasVerb := strings.Cut(name, " ")
 	noun = cmp.Or(listedNames[noun], noun)
-	if !two {
+	if !hasVerb {
 		return noun
 	}
 	return noun + " " + cmp.Or(listedNames[noun+" "+verb], verb)
@@ -44,9 +44,9 @@ func olderWordsFor(listed string) (words []string) {
 
 // spellings returns every name by which a command can be called.
 func spellings(listed string) (names []string) {
-	noun, verb, two := strings.Cut(listed, " ")
+	noun, verb, hasVerb := strings.Cut(listed, " ")
 	for _, n := range append(olderWordsFor(noun), noun) {
-		if !two {
+		if !hasVerb {
 			names = append(names, n)
 			continue
 		}

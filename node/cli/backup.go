@@ -39,8 +39,8 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	data := f.String("data", e.Getenv("FENGSUI_DATA"), "data directory")
 	from := f.String("from", "", "directory of backups, or one of them")
 	keyFile := f.String("key", "", "file with the recovery key")
-	s := command.ConfigFlags{Values: map[string]string{}}
-	s.Declare(f)
+	configFlags := command.ConfigFlags{Values: map[string]string{}}
+	configFlags.Declare(f)
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -56,13 +56,13 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	defaults, readErr := node.RestoreDefaults(*from, string(key))
-	if s.Values["listen"] != "" {
+	if configFlags.Values["listen"] != "" {
 		delete(defaults, "advertise")
 	}
-	cfg, err := initConfig(e, *data, s.Values, defaults)
+	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
 	if err != nil {
 		// the site code was expected from the backup, which could not be read
-		if s.Values["site"] == "" && readErr != nil {
+		if configFlags.Values["site"] == "" && readErr != nil {
 			return readErr
 		}
 		return err

@@ -79,20 +79,20 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		return command.PrintJSON(e.Stdout, r)
 	}
 	ms := func(v float64) string { return fmt.Sprintf("%.2f ms", v) }
-	s := func(v float64) string { return fmt.Sprintf("%.2f s", v) }
+	seconds := func(v float64) string { return fmt.Sprintf("%.2f s", v) }
 	mb := func(v int64) string { return fmt.Sprintf("%.1f MB", float64(v)/1e6) }
 	return command.PrintPairs(e.Stdout,
 		"records", e.Sprintf("%d, variations of %d alerts", r.Records, r.Templates),
 		"committed", e.Sprintf("%.0f a second", r.AppendPerSecond),
 		"state.db", mb(r.StateBytes),
 		"segments", e.Sprintf("%d, %s, %.1f bytes a record", r.Segments, mb(int64(r.SegmentBytes)), r.BytesPerRecord),
-		"snapshot", fmt.Sprintf("%s, %s", s(r.Snapshot), mb(r.SnapshotBytes)),
-		"restart to serving", s(r.Restart),
+		"snapshot", fmt.Sprintf("%s, %s", seconds(r.Snapshot), mb(r.SnapshotBytes)),
+		"restart to serving", seconds(r.Restart),
 		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentPeak)),
 		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99),
 			r.SealingP99/r.QuietP99),
 		"new node",
-		e.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeHasAllSegments)),
+		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.NewNodeVotes), seconds(r.NewNodeHasAllSegments)),
 	)
 }
 

@@ -155,17 +155,17 @@ func completeCommand(
 		})
 		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
-	var offers []string
+	var completions []string
 	known := false
 	for _, placeholder := range expectedValues(c, f, pendingFlag, len(positional)) {
 		values, ok := valuesOf(ctx, c, f, placeholder, positional)
-		offers = append(offers, values...)
+		completions = append(completions, values...)
 		known = known || ok
 	}
 	if !known {
 		return nil, cobra.ShellCompDirectiveDefault // let the shell complete file names
 	}
-	return filterCompletions(offers, word), cobra.ShellCompDirectiveNoFileComp
+	return filterCompletions(completions, word), cobra.ShellCompDirectiveNoFileComp
 }
 
 // parseTypedArgs returns the positional arguments, and the flag that still needs a value. It sets only the flags that
@@ -204,11 +204,11 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	}
 	placeholder := ""
 	if flagName == "" {
-		places := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
+		positionals := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
 			"|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
-		places = slices.DeleteFunc(places, func(p string) bool { return strings.Trim(p, "|…") == "" })
-		if last := len(places) - 1; index <= last || last >= 0 && strings.HasSuffix(places[last], "…") {
-			placeholder = places[min(index, last)]
+		positionals = slices.DeleteFunc(positionals, func(p string) bool { return strings.Trim(p, "|…") == "" })
+		if last := len(positionals) - 1; index <= last || last >= 0 && strings.HasSuffix(positionals[last], "…") {
+			placeholder = positionals[min(index, last)]
 		}
 	}
 	for _, m := range flagInArgs.FindAllStringSubmatch(c.Args, -1) {
@@ -285,8 +285,8 @@ func childSites(ctx context.Context, c *api.Client, _ []string) (values []string
 
 func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	top, err := c.Topology(ctx)
-	for left := []api.TopologySite{top}; err == nil && len(left) > 0; left = append(left[1:], left[0].Children...) {
-		values = append(values, left[0].Site+"\t"+left[0].Name)
+	for queue := []api.TopologySite{top}; err == nil && len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+		values = append(values, queue[0].Site+"\t"+queue[0].Name)
 	}
 	return values, err
 }

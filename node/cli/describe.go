@@ -72,17 +72,17 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 	for _, g := range nounGroups {
 		task := HelpSection{Title: g.title.In(lang)}
 		for _, n := range g.nouns {
-			word := HelpSection{Title: n.name, Summary: n.in(lang)}
+			nounSection := HelpSection{Title: n.name, Summary: n.in(lang)}
 			for _, c := range all {
 				if strings.HasPrefix(c.Name+" ", n.name+" ") {
-					word.Sections = append(word.Sections, HelpSection{
+					nounSection.Sections = append(nounSection.Sections, HelpSection{
 						Title:   c.Name,
 						Summary: summaryIn(c, lang),
 						Text:    fullHelp(ctx, c, lang),
 					})
 				}
 			}
-			task.Sections = append(task.Sections, word)
+			task.Sections = append(task.Sections, nounSection)
 		}
 		tasks = append(tasks, task)
 	}

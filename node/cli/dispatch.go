@@ -28,29 +28,29 @@ func newCommandTree() commandTree {
 		SilenceUsage:               true,
 		CompletionOptions:          cobra.CompletionOptions{DisableDefaultCmd: true},
 	}}
-	known := map[string]*cobra.Command{}
+	byName := map[string]*cobra.Command{}
 	child := func(parent *cobra.Command, name, word string) *cobra.Command {
-		if known[name] == nil {
-			known[name] = &cobra.Command{
+		if byName[name] == nil {
+			byName[name] = &cobra.Command{
 				Use:                        word,
 				Aliases:                    olderWordsFor(name),
 				SuggestionsMinimumDistance: 2,
 				DisableFlagParsing:         true,
 			}
-			parent.AddCommand(known[name])
+			parent.AddCommand(byName[name])
 		}
-		return known[name]
+		return byName[name]
 	}
 	for _, c := range allCommands() {
-		noun, verb, two := strings.Cut(c.Name, " ")
+		noun, verb, hasVerb := strings.Cut(c.Name, " ")
 		node := child(t.root, noun, noun)
-		if two {
+		if hasVerb {
 			node = child(node, c.Name, verb)
 		}
 		node.Hidden, t.commandOf[node] = c.Hidden, &c
 		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands
 	}
-	t.root.SetHelpCommand(known["help"])
+	t.root.SetHelpCommand(byName["help"])
 	return t
 }
 
@@ -69,8 +69,8 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	for n < min(2, len(args)) && args[n] != "" && args[n][0] != '-' {
 		n++
 	}
-	node, left, _ := t.root.Find(slices.Clone(args[:n])) // cannot fail, because the root accepts any arguments
-	n -= len(left)
+	node, unmatched, _ := t.root.Find(slices.Clone(args[:n])) // cannot fail, because the root accepts any arguments
+	n -= len(unmatched)
 	return node, strings.Join(args[:n], " "), args[n:]
 }
 

@@ -45,7 +45,7 @@ func ownCommands() []command.Command {
 		command.WithOrder(70, nodeRestoreCommand(), nodeRecoverCommand()),
 		command.WithOrder(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(),
 			userResetCommand(), userUnlockCommand(),
-			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
+			userDisableCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(),
 			groupListCommand(),
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
 			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(),

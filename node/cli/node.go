@@ -62,8 +62,8 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	invite := f.String("invite", "", "file with the token")
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
-	s := command.ConfigFlags{Values: map[string]string{}}
-	s.Declare(f)
+	configFlags := command.ConfigFlags{Values: map[string]string{}}
+	configFlags.Declare(f)
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	cfg, err := initConfig(e, *data, s.Values, defaults)
+	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
 	if err != nil {
 		return err
 	}
@@ -83,29 +83,29 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	began := time.Now()
-	last := ""
+	lastStep := ""
 	recoveryKey := ""
-	waiting, cancel := ctx, func() {}
+	waitCtx, cancel := ctx, func() {}
 	if *wait > 0 {
-		waiting, cancel = context.WithTimeout(ctx, *wait)
+		waitCtx, cancel = context.WithTimeout(ctx, *wait)
 	}
 	defer cancel()
-	err = node.Init(waiting, *cfg,
+	err = node.Init(waitCtx, *cfg,
 		node.InitOptions{
 			Token:     token,
 			Version:   thisBuild().Version,
 			NoBuiltin: !*builtin,
 			Logger:    logger,
 			Progress: func(step string) {
-				if last != step { // a step may be tried many times
+				if lastStep != step { // a step may be tried many times
 					fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
 				}
-				last = step
+				lastStep = step
 			},
 			Recovery: func(key string) { recoveryKey = key },
 		})
-	if err != nil && ctx.Err() == nil && waiting.Err() != nil {
-		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, last)
+	if err != nil && ctx.Err() == nil && waitCtx.Err() != nil {
+		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, lastStep)
 	}
 	if err != nil {
 		return err
@@ -190,10 +190,10 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	if err := errors.Join(fromFile.Dump(&a), withFlags.Dump(&b)); err != nil {
 		return nil, err
 	}
-	unmarked := func(b *bytes.Buffer) string {
+	withoutComments := func(b *bytes.Buffer) string {
 		return strings.NewReplacer(" # given", "", " # default", "").Replace(b.String())
 	}
-	if unmarked(&a) != unmarked(&b) {
+	if withoutComments(&a) != withoutComments(&b) {
 		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",
 			path)
 	}
@@ -221,20 +221,20 @@ func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
 	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
-	given := map[string]string{"data": "."}
+	remaining := map[string]string{"data": "."}
 	for k, v := range values {
-		given[k] = v
+		remaining[k] = v
 	}
-	if _, ok := given["capture.external_net"]; !ok {
+	if _, ok := remaining["capture.external_net"]; !ok {
 		b.WriteString(config.NewSiteDefaults)
 	}
 	section := ""
 	for _, k := range config.Keys() {
-		v, ok := given[k.Path]
+		v, ok := remaining[k.Path]
 		if !ok {
 			continue
 		}
-		delete(given, k.Path)
+		delete(remaining, k.Path)
 		name := k.Path
 		if s, rest, nested := strings.Cut(k.Path, "."); nested {
 			if s != section {
@@ -253,7 +253,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, v)
 	}
-	for k := range given {
+	for k := range remaining {
 		return command.Usagef("unknown key %q; `fengsui help config` lists the keys", k)
 	}
 	abs, err := filepath.Abs(dir)

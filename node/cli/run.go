@@ -29,7 +29,7 @@ import (
 func supervise(
 	ctx context.Context,
 	f *command.Flags,
-	s command.ConfigFlags,
+	configFlags command.ConfigFlags,
 	args []string,
 	hangup <-chan os.Signal,
 ) error {
@@ -42,7 +42,7 @@ func supervise(
 		return err
 	}
 	readConfig := func() *config.Config {
-		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: s.Values})
+		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: configFlags.Values})
 	}
 	cfg := readConfig()
 	supervised := e.Getenv(upgrade.EnvRelease) != ""
@@ -93,8 +93,8 @@ func mustSuperviseTrial(e command.Env, data string) bool {
 
 func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	s := command.ConfigFlags{Values: map[string]string{}}
-	s.DeclareSet(f)
+	configFlags := command.ConfigFlags{Values: map[string]string{}}
+	configFlags.DeclareSet(f)
 	f.Stream()
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -107,10 +107,10 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	signal.Notify(hangup, syscall.SIGHUP)
 	defer signal.Stop(hangup)
 	argv := append([]string{self, "node", "run"}, args...)
-	if err := supervise(ctx, f, s, argv[1:], hangup); !errors.Is(err, upgrade.ErrSwitch) {
+	if err := supervise(ctx, f, configFlags, argv[1:], hangup); !errors.Is(err, upgrade.ErrSwitch) {
 		return err
 	}
-	data, err := runNodeInProcess(ctx, f, s, self, hangup)
+	data, err := runNodeInProcess(ctx, f, configFlags, self, hangup)
 	execProgram := syscall.Exec
 	switch {
 	case !errors.Is(err, upgrade.ErrSwitch):
@@ -131,11 +131,11 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 // runNodeInProcess runs the node in this process. It returns the data directory and the error with which the node
 // stopped.
 func runNodeInProcess(
-	ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal,
+	ctx context.Context, f *command.Flags, configFlags command.ConfigFlags, self string, hangup <-chan os.Signal,
 ) (string, error) {
 	e := f.Env
 	process := &node.Process{
-		Load:   func() (*config.Config, error) { return f.LoadConfig(s) },
+		Load:   func() (*config.Config, error) { return f.LoadConfig(configFlags) },
 		Level:  &slog.LevelVar{},
 		Hangup: hangup,
 	}

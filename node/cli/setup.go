@@ -72,11 +72,11 @@ type setup struct {
 	english bool
 	input   *bufio.Reader // the terminal; nil if setup is not interactive
 
-	data, invite, user, home  string
-	interfaces                command.List
-	wait                      *time.Duration
-	foreground, separate, yes bool
-	builtin                   bool
+	data, invite, user, homeNetworks string
+	interfaces                       command.List
+	timeout                          *time.Duration
+	foreground, separateDuties, yes  bool
+	builtin                          bool
 
 	token         string
 	tokenDefaults map[string]string // configuration values implied by the invitation
@@ -133,12 +133,12 @@ func (s *setup) parse(args []string) error {
 	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
 	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invite, "invite", "", "file with the token")
-	s.wait = f.WaitFor(0, 0)
+	s.timeout = f.WaitFor(0, 0)
 	f.Stream("foreground")
 	f.StringVar(&s.user, "user", "admin", "name of the first account")
-	f.BoolVar(&s.separate, "separate-duties", false, "three accounts")
+	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
-	f.StringVar(&s.home, "home", "", "home networks")
+	f.StringVar(&s.homeNetworks, "home", "", "home networks")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
 	f.BoolVar(&s.builtin, "builtin", true, "a new site has built-in detection on")
 	f.BoolVar(&s.yes, "yes", false, "ask nothing")
@@ -149,7 +149,7 @@ func (s *setup) parse(args []string) error {
 	if *lang != "" && *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
-	if s.separate && (s.user == "security" || s.user == "auditor") {
+	if s.separateDuties && (s.user == "security" || s.user == "auditor") {
 		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
 	}
 	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"),
@@ -267,9 +267,9 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
 			s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
 	}
-	if err == nil && !s.separate {
-		var one string
-		one, err = s.prompt(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）",
+	if err == nil && !s.separateDuties {
+		var singleOfficer string
+		singleOfficer, err = s.prompt(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）",
 			"Is there one security officer only (y: one account; n: three, with duties separated)",
 			"y", func(a string) error {
 				if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
@@ -277,7 +277,7 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 				}
 				return nil
 			})
-		s.separate = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(one))
+		s.separateDuties = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(singleOfficer))
 	}
 	s.printLine("", "")
 	return err
@@ -353,7 +353,7 @@ func (s *setup) initNode(ctx context.Context) error {
 		"--data",
 		s.data,
 		"--timeout",
-		s.wait.String(),
+		s.timeout.String(),
 		"--builtin=" + strconv.FormatBool(s.builtin),
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
@@ -417,8 +417,8 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 
 func (s *setup) configureCapture(ctx context.Context, client *api.Client) error {
 	var errs []error
-	if s.home != "" {
-		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.home})
+	if s.homeNetworks != "" {
+		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.homeNetworks})
 		errs = append(errs, err)
 	}
 	for _, name := range s.interfaces {
@@ -441,7 +441,7 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 // set a password yet.
 func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
 	wanted := []api.NewUser{{Name: s.user, Sole: true}}
-	if s.separate {
+	if s.separateDuties {
 		wanted = []api.NewUser{
 			{Name: s.user, Roles: []user.Role{user.RoleSystem}},
 			{Name: "security", Roles: []user.Role{user.RoleSecurity, user.RoleDuty, user.RoleAnalyst}},
@@ -479,9 +479,9 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 }
 
 func (s *setup) printConsoleAccess(st api.Status) {
-	r, flag := &s.result, ""
+	r, dataFlag := &s.result, ""
 	if s.data != command.DefaultDataDir {
-		flag = " --data " + shellQuote(s.data)
+		dataFlag = " --data " + shellQuote(s.data)
 	}
 	if st.ConsoleNote != "" {
 		s.printLine("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
@@ -490,14 +490,14 @@ func (s *setup) printConsoleAccess(st api.Status) {
 	switch {
 	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
 		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
-			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
+			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)
 		return
 	case r.Console == "":
 		s.printLine("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
 		return
 	case len(r.Accounts) == 0:
 		s.printLine("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s",
-			"\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
+			"\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, dataFlag)
 		return
 	}
 	s.printLine("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。",
@@ -508,7 +508,7 @@ func (s *setup) printConsoleAccess(st api.Status) {
 	if strings.HasPrefix(st.Console, "https:") {
 		s.printLine("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
 			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s",
-			flag)
+			dataFlag)
 	}
 }
 

@@ -21,7 +21,7 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	s := &setup{e: e, f: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
 	s.input = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
 	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" ||
-		s.values["name"] != "天河区" || !s.separate {
+		s.values["name"] != "天河区" || !s.separateDuties {
 		t.Fatalf("%v: %v, %s", err, s.values, &out)
 	}
 	for _, want := range []string{"文件或目录不存在", "应为 6 位数字", "请输入 y 或 n"} {

@@ -216,8 +216,8 @@ func messageSuffix(e command.Env, message string) string {
 // eventLines formats the event counters.
 func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	var waiting, shed uint64
-	for _, a := range s.Classes {
-		waiting += a.Waiting
+	for _, class := range s.Classes {
+		waiting += class.Waiting
 	}
 	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting,
 		s.Bytes>>20, s.BytesMax>>20)
@@ -228,15 +228,15 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 		line += e.Sprintf(", %d shed", shed)
 	}
 	out = append(out, "events", line+messageSuffix(e, s.Error))
-	for _, a := range s.Classes {
-		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", a.Class,
-			a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Days)
-		if a.Lost > 0 {
+	for _, class := range s.Classes {
+		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", class.Class,
+			class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Days)
+		if class.Lost > 0 {
 			line = e.Sprintf(
 				"%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
-				a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Lost, a.Days)
+				class.Class, class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Lost, class.Days)
 		}
-		out = append(out, "stored", line+messageSuffix(e, a.Error)+messageSuffix(e, a.Loss))
+		out = append(out, "stored", line+messageSuffix(e, class.Error)+messageSuffix(e, class.Loss))
 	}
 	if c := s.Copies; c != nil {
 		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied,
@@ -249,14 +249,14 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 // loadLines formats the load, memory and evidence status, where there is any to report.
 func loadLines(e command.Env, s api.Status) (out []any) {
 	if l := s.Load; l.CPULimit > 0 || l.MemoryLimit > 0 || l.Level > 0 {
-		share := func(v, limit float64) string {
+		percent := func(v, limit float64) string {
 			if limit == 0 {
 				return e.Sprintf("%.1f %%", v)
 			}
 			return e.Sprintf("%.1f %% (limit %g %%)", v, limit)
 		}
 		out = append(out, "load", e.Sprintf("level %d, processors %s, memory %s, shed %d bytes of payload and %d flows",
-			l.Level, share(l.CPU, l.CPULimit), share(l.Memory, l.MemoryLimit), l.CutBytes, l.Flows))
+			l.Level, percent(l.CPU, l.CPULimit), percent(l.Memory, l.MemoryLimit), l.CutBytes, l.Flows))
 	}
 	if l := s.Load; l.Evictions > 0 {
 		out = append(out,

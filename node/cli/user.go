@@ -245,7 +245,7 @@ func userUnlockCommand() command.Command {
 		})
 }
 
-func userStopCommand() command.Command {
+func userDisableCommand() command.Command {
 	return singleUserCommand("user disable", "NAME [--yes]",
 		"disable an account",
 		`The user's sessions end at once. Past actions stay in the audit log under the user's name.
