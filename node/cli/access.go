@@ -57,6 +57,7 @@ func userChangeCommand() command.Command {
 		return func(ctx context.Context, c *api.Client) error {
 			change := api.UserChange{Roles: parseListFlag[user.Role](roles), Groups: parseListFlag[string](groups)}
 			if *resume {
+				// Stopped holds the reason for disabling an account, so an empty one enables it again.
 				change.Stopped = new("")
 			} else if roles == nil && groups == nil {
 				return command.Usagef("want --role, --group or --resume")
@@ -83,6 +84,8 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 	}, "", func(f *command.Flags) command.Action {
 		var approvalClasses command.List
 		f.Var(&approvalClasses, "second", "what takes a second person")
+		// Each numeric rule gets a flag of the same name. Bounds lists the rules with their ranges and pointers to
+		// their values.
 		flagValues := map[string]*int{}
 		for _, rule := range new(user.Rules).Bounds() {
 			flagValues[rule.Name] = f.Int(rule.Name, 0, fmt.Sprintf("%d to %d", rule.Min, rule.Max))
@@ -234,6 +237,8 @@ func groupRemoveCommand() command.Command {
 	})
 }
 
+// visitorAdmitCommand returns the command that creates an admission: a temporary grant of roles at this site to users
+// of a site above, which the CLI calls visitors.
 func visitorAdmitCommand() command.Command {
 	return command.AtNode(command.Command{
 		Name:    "visitor admit",
@@ -372,7 +377,7 @@ func requestShowCommand() command.Command {
 	})
 }
 
-// requestDecideCommand returns the command "request VERB". The API calls the same decision action.
+// requestDecideCommand returns the command "request VERB". action is the API's name for the same decision.
 func requestDecideCommand(verb, action, summary string) command.Command {
 	return command.AtNode(command.Command{
 		Name:    "request " + verb,

@@ -202,6 +202,8 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	case flagName == "o" || flagName == "output":
 		return command.Formats
 	}
+	// For a positional argument, remove the flags and brackets from the synopsis, so that one word remains for each
+	// argument. A last word that ends in … also covers all later arguments.
 	placeholder := ""
 	if flagName == "" {
 		positionals := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
@@ -230,7 +232,7 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 const completionTimeout = time.Second
 
 // valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
-// in time.
+// in time. known is false if the placeholder has no completer, or the command contacts no node.
 func valuesOf(
 	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
 ) (values []string, known bool) {
@@ -239,6 +241,7 @@ func valuesOf(
 	switch {
 	case completer != nil:
 	case placeholder != strings.ToUpper(placeholder):
+		// A word with lower-case letters is a literal choice rather than a placeholder.
 		return []string{placeholder}, true
 	case noun == "policy" && placeholder == "KIND":
 		return policy.Kinds(), true
@@ -285,6 +288,7 @@ func childSites(ctx context.Context, c *api.Client, _ []string) (values []string
 
 func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	top, err := c.Topology(ctx)
+	// Walk the tree breadth first.
 	for queue := []api.TopologySite{top}; err == nil && len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		values = append(values, queue[0].Site+"\t"+queue[0].Name)
 	}

@@ -65,6 +65,7 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 			return node, c.Name, args[1:]
 		}
 	}
+	// At most the first two arguments name the command, up to the first flag.
 	n := 0
 	for n < min(2, len(args)) && args[n] != "" && args[n][0] != '-' {
 		n++

@@ -253,6 +253,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, v)
 	}
+	// Any key that is still left is unknown.
 	for k := range remaining {
 		return command.Usagef("unknown key %q; `fengsui help config` lists the keys", k)
 	}

@@ -24,8 +24,9 @@ import (
 	"fengsui/node/site/migrate"
 )
 
-// supervise runs the program of the node's upgrade bundle, or returns upgrade.ErrSwitch if there is none. It needs only
-// the data directory, because the configuration may hold keys that this version does not know.
+// supervise runs the program of the node's installed upgrade bundle as a child process. If there is none, it returns
+// upgrade.ErrSwitch, and the caller runs the node in this process. It needs only the data directory, because the
+// configuration may hold keys that this version does not know.
 func supervise(
 	ctx context.Context,
 	f *command.Flags,
@@ -45,6 +46,7 @@ func supervise(
 		return config.Peek(path, config.Overrides{Environ: command.ConfigEnviron(e), Flags: configFlags.Values})
 	}
 	cfg := readConfig()
+	// A supervisor sets EnvRelease for the program that it starts.
 	supervised := e.Getenv(upgrade.EnvRelease) != ""
 	if cfg.Data == "" || supervised && !mustSuperviseTrial(e, cfg.Data) {
 		return upgrade.ErrSwitch
@@ -85,8 +87,8 @@ func supervise(
 	return err
 }
 
-// mustSuperviseTrial reports whether this program, which came in a bundle, has to run the next trial itself because
-// the installed program is too old to notice lost sources and rules.
+// mustSuperviseTrial reports whether this program, which came in a bundle, has to supervise the next upgrade's trial
+// run itself, because the installed program is too old to notice lost sources and rules.
 func mustSuperviseTrial(e command.Env, data string) bool {
 	return e.Getenv(upgrade.EnvChecksCoverage) == "" && upgrade.In(data).HasUnstartedTrial()
 }
@@ -111,6 +113,9 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	data, err := runNodeInProcess(ctx, f, configFlags, self, hangup)
+	// ErrSwitch from the node means that it has stopped so that another release can run. Without a supervisor, or if it
+	// must supervise the trial itself, this process becomes the supervisor. Otherwise it exits with ExitSwitch, and its
+	// supervisor starts the release.
 	execProgram := syscall.Exec
 	switch {
 	case !errors.Is(err, upgrade.ErrSwitch):

@@ -89,7 +89,7 @@ type setupResult struct {
 	Node        string         `json:"node"`
 	Data        string         `json:"data"`
 	RecoveryKey string         `json:"recovery_key,omitempty"`
-	Started     string         `json:"started"` // before, systemd, background, foreground
+	Started     string         `json:"started"` // how the node was started: "before" (already running), "systemd", "background" or "foreground"
 	PID         int            `json:"pid"`
 	Stop        string         `json:"stop"`
 	Console     string         `json:"console,omitempty"`
@@ -463,6 +463,8 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 		}
 	}
 	for _, u := range users {
+		// Fresh means that the initial password has not been changed, and Stopped is the reason why an account is
+		// disabled.
 		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" ||
 			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue

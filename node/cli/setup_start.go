@@ -87,6 +87,7 @@ func ownAddress() netip.Addr {
 			if err != nil || i.Flags&net.FlagUp == 0 || !p.Addr().Is4() || !p.Addr().IsGlobalUnicast() {
 				continue
 			}
+			// In the kernel's route table, the destination 00000000 is the default route.
 			if bytes.Contains(routes, []byte("\n"+i.Name+"\t00000000\t")) {
 				return p.Addr()
 			}

@@ -162,6 +162,7 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 		return e.T("none: this is the top of the tree")
 	case p.Connected:
 		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.FormatAge(p.Since))
+	// Holder is the node of this site that maintains the link to the parent.
 	case p.Holder != "" && p.Holder != node:
 		return e.Sprintf("%s, link runs on node %s", p.Site, p.Holder)
 	case p.Since.IsZero() || p.Holder == "":

@@ -16,6 +16,7 @@ func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 		if slices.ContainsFunc(settable[:], func(row limits.Limit) bool { return row.Key == l.Key && row.Cache }) {
 			continue
 		}
+		// The observation store's limit for this site is always shown, and that for the sites below once it is in use.
 		name := "limit"
 		if l.Key == settable[limits.Observations].Key || l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0 {
 			name = "observed"
