@@ -130,19 +130,19 @@ func createTickets(ctx context.Context, c *api.Client) error {
 		}
 	}
 	retestRequest := cases.Entry{What: "申请复测"}
-	_, closed := openCaseWithEntries(ctx, c,
+	_, closedErr := openCaseWithEntries(ctx, c,
 		ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),
 		retestRequest, cases.Entry{What: "复测", Attrs: formFields{"result": "通过"}}, cases.Entry{What: "结案"})
-	_, waiting := openCaseWithEntries(ctx, c,
+	_, waitingErr := openCaseWithEntries(ctx, c,
 		ticket("10.106.9.22", 3, "社保查询系统的控制台用默认口令", "WebLogic 控制台的口令没有改过。", "应用可被替换", "改口令，只许运维网段访问"), retestRequest)
-	_, failed := openCaseWithEntries(ctx, c,
+	_, failedErr := openCaseWithEntries(ctx, c,
 		ticket("10.106.8.12", 2, "教育局网站的 ThinkPHP 能被远程执行命令", "版本是 5.0.20，今天已有人试过。", "服务器可被控制", "开启强制路由", "升级到 5.0.24"),
 		retestRequest, cases.Entry{
 			What:  "复测",
 			Attrs: formFields{"result": "没有通过"},
 			Text:  "正式机仍是 5.0.20",
 		}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
-	return errors.Join(closed, waiting, failed)
+	return errors.Join(closedErr, waitingErr, failedErr)
 }
 
 // issueWarning issues a warning from the province, which every second site confirms.

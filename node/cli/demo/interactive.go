@@ -33,17 +33,17 @@ type trafficSite struct {
 // runInteractive simulates an ordinary day and runs the commands typed on standard input, until ctx ends or a step
 // fails. It never returns nil.
 func (s *scenario) runInteractive(ctx context.Context) error {
-	link, err := s.createAdmin(ctx)
+	adminURL, err := s.createAdmin(ctx)
 	if err != nil {
 		return err
 	}
 	if s.opts.Shape != (Shape{}) {
 		s.out.printf("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s",
-			s.lab.Nodes[0].Data, link)
+			s.lab.Nodes[0].Data, adminURL)
 		<-ctx.Done()
 		return context.Cause(ctx)
 	}
-	links, err := s.createRoleAccounts(ctx)
+	roleURLs, err := s.createRoleAccounts(ctx)
 	if err != nil {
 		return err
 	}
@@ -51,19 +51,19 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		return err
 	}
 	if !s.opts.JSON { // a user can choose a password while the day's data loads; a program waits for all of it
-		s.printInstructions(link, links)
+		s.printInstructions(adminURL, roleURLs)
 	}
 	sites, err := s.startDay(ctx)
 	if err == nil {
 		err = s.createCases(ctx, sites)
 	}
 	if err == nil && s.opts.JSON {
-		err = s.printSitesJSON(ctx, link, links)
+		err = s.printSitesJSON(ctx, adminURL, roleURLs)
 	}
 	if err != nil {
 		return err
 	}
-	filled := s.startSamples(ctx)
+	samplesDone := s.startSamples(ctx)
 	commands := readLines(ctx, s.opts.Stdin)
 	tick := time.NewTicker(trafficInterval)
 	defer tick.Stop()
@@ -71,7 +71,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			err = context.Cause(ctx)
-		case outcome := <-filled:
+		case outcome := <-samplesDone:
 			if ctx.Err() == nil {
 				s.reportSamples(outcome)
 			}

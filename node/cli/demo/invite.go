@@ -77,7 +77,7 @@ func (s *scenario) newAccount(ctx context.Context, u api.NewUser) (string, error
 }
 
 // printSitesJSON prints the login URLs and each site's console address and data directory as JSON.
-func (s *scenario) printSitesJSON(ctx context.Context, link string, links map[user.Role]string) error {
+func (s *scenario) printSitesJSON(ctx context.Context, adminURL string, roleURLs map[user.Role]string) error {
 	sites := map[string]any{}
 	for _, n := range s.lab.Nodes {
 		st, err := n.Client().Status(ctx)
@@ -88,12 +88,12 @@ func (s *scenario) printSitesJSON(ctx context.Context, link string, links map[us
 			sites[n.Site] = map[string]string{"console": st.Console, "data": n.Data}
 		}
 	}
-	s.out.writeJSON(map[string]any{"step": "open", "link": link, "links": links, "sites": sites})
+	s.out.writeJSON(map[string]any{"step": "open", "link": adminURL, "links": roleURLs, "sites": sites})
 	return nil
 }
 
 // printInstructions prints commands to try, followed by the console's login URL.
-func (s *scenario) printInstructions(link string, links map[user.Role]string) {
+func (s *scenario) printInstructions(adminURL string, roleURLs map[user.Role]string) {
 	heading := func(bold, dim string) {
 		s.out.write("\n  " + s.out.style.Bold(bold) + "  " + s.out.style.Dim(dim) + "\n")
 	}
@@ -113,13 +113,13 @@ func (s *scenario) printInstructions(link string, links map[user.Role]string) {
 	}
 	heading("Type here", "and watch the console:")
 	s.out.write("     cut " + city + "     mend " + city + "     attack " + county)
-	if len(links) > 0 {
+	if len(roleURLs) > 0 {
 		heading("One role each", "to see the console as that role does; use a private window:")
 		for _, role := range user.Roles() {
-			s.out.write(fmt.Sprintf("     %-9s %s", role, links[role]))
+			s.out.write(fmt.Sprintf("     %-9s %s", role, roleURLs[role]))
 		}
 	}
 	heading("The console", "opens once, within the hour:")
-	s.out.write("     " + link)
+	s.out.write("     " + adminURL)
 	s.out.write("\n  " + s.out.style.Dim("Ctrl-C ends everything and removes "+s.lab.Dir))
 }

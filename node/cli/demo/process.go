@@ -105,17 +105,17 @@ func (n *Node) LogTail() []string {
 
 // Start starts the process and waits until the node says that it is ready.
 func (n *Node) Start(ctx context.Context) error {
-	r, err := n.launch()
+	proc, err := n.launch()
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	select {
-	case <-r.ready:
+	case <-proc.ready:
 		return nil
-	case <-r.exited:
-		return n.failure(fmt.Errorf("ended before it was ready: %w", exitError(r.err)))
+	case <-proc.exited:
+		return n.failure(fmt.Errorf("ended before it was ready: %w", exitError(proc.err)))
 	case <-ctx.Done():
 		return n.failure(fmt.Errorf("is not ready: %w", ctx.Err()))
 	}
@@ -146,32 +146,32 @@ func (n *Node) launch() (*nodeProcess, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
-	r := &nodeProcess{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
+	proc := &nodeProcess{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
 	if err := n.host.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
-	n.running = r
-	n.lab.wg.Go(func() { n.watch(r, out) })
-	return r, nil
+	n.running = proc
+	n.lab.wg.Go(func() { n.watch(proc, out) })
+	return proc, nil
 }
 
 // watch reads the node's output until the process exits, and reports an unexpected exit to the lab.
-func (n *Node) watch(r *nodeProcess, out io.Reader) {
+func (n *Node) watch(proc *nodeProcess, out io.Reader) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		var msg struct{ Ready bool }
 		if json.Unmarshal(lines.Bytes(), &msg) == nil && msg.Ready {
-			r.readyOnce.Do(func() { close(r.ready) })
+			proc.readyOnce.Do(func() { close(proc.ready) })
 		}
 	}
-	r.err = r.cmd.Wait()
+	proc.err = proc.cmd.Wait()
 	n.mu.Lock()
-	stopRequested := r.stopRequested
+	stopRequested := proc.stopRequested
 	n.running = nil
 	n.mu.Unlock()
-	close(r.exited)
+	close(proc.exited)
 	if !stopRequested {
-		n.lab.fail(n.failure(fmt.Errorf("exited unexpectedly: %w", exitError(r.err))))
+		n.lab.fail(n.failure(fmt.Errorf("exited unexpectedly: %w", exitError(proc.err))))
 	}
 }
 
@@ -180,39 +180,39 @@ func (n *Node) watch(r *nodeProcess, out io.Reader) {
 func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	r := n.running
-	if r == nil {
+	proc := n.running
+	if proc == nil {
 		return nil, nil
 	}
-	r.stopRequested = r.stopRequested || expectExit
-	if err := r.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return r, fmt.Errorf("send %v to %s: %w", sig, n.ID(), err)
+	proc.stopRequested = proc.stopRequested || expectExit
+	if err := proc.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
+		return proc, fmt.Errorf("send %v to %s: %w", sig, n.ID(), err)
 	}
-	return r, nil
+	return proc, nil
 }
 
 // Kill ends the process with kill -9 and waits until it is gone.
 func (n *Node) Kill() error {
-	r, err := n.signal(syscall.SIGKILL, true)
-	if r == nil || err != nil {
+	proc, err := n.signal(syscall.SIGKILL, true)
+	if proc == nil || err != nil {
 		return err
 	}
-	<-r.exited
+	<-proc.exited
 	return nil
 }
 
 // Stop asks the process to shut down gracefully, and kills it after stopTimeout.
 func (n *Node) Stop() error {
-	r, err := n.signal(syscall.SIGTERM, true)
-	if r == nil || err != nil {
+	proc, err := n.signal(syscall.SIGTERM, true)
+	if proc == nil || err != nil {
 		return err
 	}
 	timer := time.NewTimer(stopTimeout)
 	defer timer.Stop()
 	select {
-	case <-r.exited:
-		if r.err != nil {
-			return n.failure(fmt.Errorf("did not stop cleanly: %w", r.err))
+	case <-proc.exited:
+		if proc.err != nil {
+			return n.failure(fmt.Errorf("did not stop cleanly: %w", proc.err))
 		}
 		return nil
 	case <-timer.C:
@@ -277,10 +277,10 @@ func (l *Lab) call(ctx context.Context, stdin string, args ...string) ([]byte, e
 
 func (l *Lab) callOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
 	cmd := l.command(args...)
-	var out, errs bytes.Buffer
+	var stdout, stderr bytes.Buffer
 	cmd.Stdin = strings.NewReader(stdin)
-	cmd.Stdout = &out
-	cmd.Stderr = &errs
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	if err := host.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("run fengsui %s: %w", strings.Join(args, " "), err)
 	}
@@ -290,10 +290,10 @@ func (l *Lab) callOn(ctx context.Context, host *spawner, stdin string, args ...s
 		if ctx.Err() != nil {
 			err = context.Cause(ctx)
 		}
-		lines := strings.Split(strings.TrimSpace(errs.String()), "\n")
+		lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
 		return nil, &ProcessError{"fengsui " + strings.Join(args, " "), err, lines[max(0, len(lines)-logLines):]}
 	}
-	return out.Bytes(), nil
+	return stdout.Bytes(), nil
 }
 
 func logName(dir, site, name string) string { return filepath.Join(dir, site+"-"+name+".log") }

@@ -151,10 +151,10 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	fields := map[string]any{}
 	for i, name := range []string{"province", "county"} {
 		now := measureUsage(nodes[i])
-		share := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
+		cpuPercent := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
 		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20),
-			fmt.Sprintf("%.1f %%", share))
-		fields[name+"_cpu_percent"] = share
+			fmt.Sprintf("%.1f %%", cpuPercent))
+		fields[name+"_cpu_percent"] = cpuPercent
 		fields[name+"_resident_mb"] = now.resident >> 20
 		fields[name+"_private_mb"] = now.private >> 20
 	}
@@ -204,11 +204,11 @@ func (p *provinceScenario) attack(ctx context.Context) error {
 	}
 	p.out.row(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after",
 		formatDuration(time.Since(p.out.stepStart)))
-	all, err := p.querySubtree(ctx, len(p.lab.Nodes))
+	queryTime, err := p.querySubtree(ctx, len(p.lab.Nodes))
 	if err != nil {
 		return err
 	}
-	p.out.endStep(map[string]any{"alerts": b.Detected, "query_ms": ms(all)})
+	p.out.endStep(map[string]any{"alerts": b.Detected, "query_ms": ms(queryTime)})
 	return nil
 }
 
@@ -217,7 +217,7 @@ func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
 }
 
 // querySubtree queries the whole tree, and checks that the number of sites that answer equals living.
-func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.Duration, error) {
+func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (time.Duration, error) {
 	r, err := p.top.Client().Query(ctx, api.QueryRequest{
 		Expr:     "*",
 		Scope:    "subtree",
@@ -228,13 +228,13 @@ func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.D
 		return 0, fmt.Errorf("query the subtree: %w", err)
 	}
 	silent := slices.DeleteFunc(slices.Clone(r.Sites), func(a api.SiteAnswer) bool { return a.Status == "answered" })
-	if len(r.Sites) != len(p.lab.Nodes) || len(r.Sites)-len(silent) != living {
+	if len(r.Sites) != len(p.lab.Nodes) || len(r.Sites)-len(silent) != wantAnswers {
 		return 0, fmt.Errorf(
-			"query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", living,
+			"query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", wantAnswers,
 			len(p.lab.Nodes), len(r.Sites), len(silent), silent[:min(len(silent), 12)])
 	}
 	p.out.row("query the subtree",
-		fmt.Sprintf("%d sites answered, %d are named as silent; the deadline was %v", living, len(silent),
+		fmt.Sprintf("%d sites answered, %d are named as silent; the deadline was %v", wantAnswers, len(silent),
 			queryDeadline),
 		formatDuration(r.Elapsed))
 	return r.Elapsed, nil
@@ -254,24 +254,24 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	}
 	killed := time.Now()
 	living := len(p.lab.Nodes) - len(dead)
-	answered, err := p.querySubtree(ctx, living)
+	queryTime, err := p.querySubtree(ctx, living)
 	if err != nil {
 		return err
 	}
 	if err := p.awaitOnlineSites(ctx, living-1); err != nil {
 		return err
 	}
-	seen := time.Since(killed)
-	p.out.row(siteLabel(province), "shows them offline after", formatDuration(seen))
+	offlineAfter := time.Since(killed)
+	p.out.row(siteLabel(province), "shows them offline after", formatDuration(offlineAfter))
 	if err := forEachNode(ctx, dead, func(ctx context.Context, n *Node) error { return n.Start(ctx) }); err != nil {
 		return err
 	}
 	p.out.endStep(map[string]any{
 		"dead":            len(dead),
 		"answered":        living,
-		"query_ms":        ms(answered),
+		"query_ms":        ms(queryTime),
 		"deadline_ms":     ms(queryDeadline),
-		"offline_seen_ms": ms(seen),
+		"offline_seen_ms": ms(offlineAfter),
 	})
 	return nil
 }

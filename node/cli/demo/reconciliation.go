@@ -51,13 +51,13 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 		}
 	}
 	for site, raised := range re.raised {
-		a := compareLedgers(idsBySite[site][site], idsBySite[cmp.Or(re.moved[site], parentOf(site))][site],
+		diff := compareLedgers(idsBySite[site][site], idsBySite[cmp.Or(re.moved[site], parentOf(site))][site],
 			idsBySite[province][site])
 		sum.Detected += raised
-		sum.City += a.city
-		sum.Province += a.province
-		sum.Lost += a.lost + max(0, raised-a.county)
-		sum.Duplicated += a.duplicated + a.unexpected + max(0, a.county-raised)
+		sum.City += diff.city
+		sum.Province += diff.province
+		sum.Lost += diff.lost + max(0, raised-diff.county)
+		sum.Duplicated += diff.duplicated + diff.unexpected + max(0, diff.county-raised)
 	}
 	if sum.Lost+sum.Duplicated > 0 || sum.Detected == 0 {
 		err = fmt.Errorf("the counts do not add up: %+v", sum)

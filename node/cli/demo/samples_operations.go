@@ -84,11 +84,11 @@ func remediate(ctx context.Context, c *api.Client) error {
 	}
 	var portal vulnmgmt.Order
 	var others []string
-	for _, w := range list.Rows {
-		if w.Asset.Unit == "政务服务中心" {
-			portal.IDs = append(portal.IDs, w.ID)
+	for _, vuln := range list.Rows {
+		if vuln.Asset.Unit == "政务服务中心" {
+			portal.IDs = append(portal.IDs, vuln.ID)
 		} else {
-			others = append(others, w.ID)
+			others = append(others, vuln.ID)
 		}
 	}
 	errs := []error{errorOnly(vulnmgmtmod.TicketVulnerabilities(ctx, c, portal))}
@@ -109,7 +109,7 @@ http://subsidy.example/login,stealer,补贴申领钓鱼页面,仿冒政务服务
 `
 
 func (s *sampleLoader) intelligence(ctx context.Context) error {
-	below := s.county.Client()
+	countyClient := s.county.Client()
 	finding := threatintel.Decision{
 		Act:   threatintel.Add,
 		Share: true,
@@ -121,8 +121,8 @@ func (s *sampleLoader) intelligence(ctx context.Context) error {
 			File:    "indicators.csv",
 			Content: []byte(indicators),
 		})),
-		errorOnly(threatintelmod.DecideIntel(ctx, below, finding)),
-		errorOnly(api.Post[any](ctx, below, threatintelmod.RouteLessons, sharing.Lesson{
+		errorOnly(threatintelmod.DecideIntel(ctx, countyClient, finding)),
+		errorOnly(api.Post[any](ctx, countyClient, threatintelmod.RouteLessons, sharing.Lesson{
 			Case: s.closedIncident, Summary: "一台办公终端持续连接矿池，运行明显变慢。", Cause: "安装了捆绑挖矿程序的软件。",
 			Handling: "断网后重装系统，并排查同网段终端。", Advice: "办公终端仅从软件仓库安装程序，并在出口封禁矿池地址。",
 		})),

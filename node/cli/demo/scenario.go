@@ -160,25 +160,25 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 	if err != nil {
 		return ledgerComparison{}, err
 	}
-	a := compareLedgers(own, cityIDs, provinceIDs)
+	diff := compareLedgers(own, cityIDs, provinceIDs)
 	s.mu.Lock()
 	raised := int(s.raised)
 	s.mu.Unlock()
-	if raised != a.county {
-		a.lost += max(0, raised-a.county)
-		a.duplicated += max(0, a.county-raised)
+	if raised != diff.county {
+		diff.lost += max(0, raised-diff.county)
+		diff.duplicated += max(0, diff.county-raised)
 	}
-	for _, c := range s.watch.since(0) {
-		for _, n := range c.seenCount {
+	for _, tracked := range s.watch.since(0) {
+		for _, n := range tracked.seenCount {
 			if n > 1 {
-				a.duplicated++
+				diff.duplicated++
 			}
 		}
 	}
-	if !a.equal() {
-		return a, fmt.Errorf(
+	if !diff.equal() {
+		return diff, fmt.Errorf(
 			"the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d unexpected",
-			raised, a.county, a.city, a.province, a.lost, a.duplicated, a.unexpected)
+			raised, diff.county, diff.city, diff.province, diff.lost, diff.duplicated, diff.unexpected)
 	}
-	return a, nil
+	return diff, nil
 }

@@ -43,9 +43,9 @@ func (s *scenario) alerts(ctx context.Context) error {
 	}
 	s.perPass = n
 	var toCity, toProvince []time.Duration
-	for _, c := range s.watch.since(0) {
-		if !c.alert.Detected.IsZero() {
-			toCity, toProvince = append(toCity, c.latency(tierCity)), append(toProvince, c.latency(tierProvince))
+	for _, tracked := range s.watch.since(0) {
+		if !tracked.alert.Detected.IsZero() {
+			toCity, toProvince = append(toCity, tracked.latency(tierCity)), append(toProvince, tracked.latency(tierProvince))
 		}
 	}
 	s.summary.UpP50, s.summary.UpP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
@@ -66,14 +66,14 @@ func (s *scenario) printAlerts(ctx context.Context) {
 	printed := map[string]bool{}
 	for len(printed) < maxAlertsShown {
 		_, changed := s.watch.count(tierProvince)
-		for _, c := range s.watch.since(0) {
-			if c.seenCount[tierProvince] == 0 || c.seenCount[tierCity] == 0 || printed[c.alert.Msg] ||
+		for _, tracked := range s.watch.since(0) {
+			if tracked.seenCount[tierProvince] == 0 || tracked.seenCount[tierCity] == 0 || printed[tracked.alert.Msg] ||
 				len(printed) >= maxAlertsShown {
 				continue
 			}
-			printed[c.alert.Msg] = true
-			s.out.row(c.alert.SrcIP, fmt.Sprintf("%s · city %s", c.alert.Msg, formatDuration(c.latency(tierCity))),
-				formatDuration(c.latency(tierProvince)))
+			printed[tracked.alert.Msg] = true
+			s.out.row(tracked.alert.SrcIP, fmt.Sprintf("%s · city %s", tracked.alert.Msg, formatDuration(tracked.latency(tierCity))),
+				formatDuration(tracked.latency(tierProvince)))
 		}
 		select {
 		case <-ctx.Done():
@@ -147,14 +147,14 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 		return nil, fmt.Errorf("query the subtree: %w", err)
 	}
 	slices.SortFunc(r.Sites, func(a, b api.SiteAnswer) int { return strings.Compare(a.Site, b.Site) })
-	by := map[string][]string{}
+	sitesByStatus := map[string][]string{}
 	for _, a := range r.Sites {
-		by[a.Status] = append(by[a.Status], siteName(a.Site))
+		sitesByStatus[a.Status] = append(sitesByStatus[a.Status], siteName(a.Site))
 	}
-	s.summary.Query = QuerySummary{len(by["answered"]), len(by["offline"])}
+	s.summary.Query = QuerySummary{len(sitesByStatus["answered"]), len(sitesByStatus["offline"])}
 	var parts []string
-	for _, status := range slices.Sorted(maps.Keys(by)) {
-		parts = append(parts, status+" "+strings.Join(by[status], " "))
+	for _, status := range slices.Sorted(maps.Keys(sitesByStatus)) {
+		parts = append(parts, status+" "+strings.Join(sitesByStatus[status], " "))
 	}
 	what := strings.Join(parts, " · ")
 	s.out.row("query the subtree", what, formatDuration(r.Elapsed))
@@ -179,26 +179,26 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 		return fmt.Errorf("wait for the records created while the link was cut: %w", err)
 	}
 	all := time.Since(began)
-	a, err := s.awaitEqualLedgers(ctx)
+	diff, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
 	s.summary.CatchUpMS = ms(all)
 	s.out.row("first record", "at the province after", formatDuration(first))
 	s.out.row(fmt.Sprintf("all %d", s.summary.OfflineDetected), "at the province after", formatDuration(all))
-	s.printLedgersEqual(a)
+	s.printLedgersEqual(diff)
 	s.out.endStep(map[string]any{
 		"first_ms":    ms(first),
 		"catch_up_ms": ms(all),
-		"county":      a.county,
-		"city":        a.city,
-		"province":    a.province,
+		"county":      diff.county,
+		"city":        diff.city,
+		"province":    diff.province,
 	})
 	return nil
 }
 
 // printLedgersEqual prints that the three ledgers hold the same records.
-func (s *scenario) printLedgersEqual(a ledgerComparison) {
+func (s *scenario) printLedgersEqual(diff ledgerComparison) {
 	s.out.row("three ledgers",
-		fmt.Sprintf("county %d = city %d = province %d, record by record", a.county, a.city, a.province), "lost 0")
+		fmt.Sprintf("county %d = city %d = province %d, record by record", diff.county, diff.city, diff.province), "lost 0")
 }

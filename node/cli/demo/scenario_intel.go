@@ -31,7 +31,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	}
 	s.out.row(siteLabel(otherCounty), "joins under "+siteLabel(otherCity), formatDuration(time.Since(s.out.stepStart)))
 	top := s.lab.RunningNode(province)
-	far := s.lab.Site(otherCounty)[0]
+	otherCountyNode := s.lab.Site(otherCounty)[0]
 	if _, err := threatintelmod.SetSharingRules(ctx, top.Client(), sharing.SharingRules{
 		Sites:   2,
 		Trusted: []string{county},
@@ -55,7 +55,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	listed := time.Since(began)
 	s.out.row(siteLabel(county), "shares "+indicatorIP+"; the province lists it, signed by its origin, after",
 		formatDuration(listed))
-	if err := far.awaitFinding(ctx, func(f threatintel.Finding) bool {
+	if err := otherCountyNode.awaitFinding(ctx, func(f threatintel.Finding) bool {
 		return len(f.Entries) == 1 && f.Entries[0].AlertOnly
 	}); err != nil {
 		return err
@@ -66,7 +66,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	if err := os.WriteFile(pcap, c.Pcap(binary.LittleEndian, false), 0o600); err != nil {
 		return fmt.Errorf("prepare the attacker's traffic: %w", err)
 	}
-	r, err := far.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
+	r, err := otherCountyNode.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
 	if err != nil {
 		return err
 	}

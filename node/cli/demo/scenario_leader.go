@@ -23,7 +23,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, <-burst)
 	}
-	at, _ := s.watch.count(tierProvince)
+	countAtKill, _ := s.watch.count(tierProvince)
 	if err := leader.Kill(); err != nil {
 		return errors.Join(err, <-burst)
 	}
@@ -33,50 +33,50 @@ func (s *scenario) killLeader(ctx context.Context) error {
 		return errors.Join(err, <-burst)
 	}
 	elected := time.Since(killed)
-	s.out.row(leader.ID(), fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", at-before), "")
+	s.out.row(leader.ID(), fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
 	s.out.row(next.ID(), "leads after", formatDuration(elected))
-	if err := s.watch.wait(ctx, tierProvince, at+1); err != nil {
+	if err := s.watch.wait(ctx, tierProvince, countAtKill+1); err != nil {
 		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
 	}
 	if err := <-burst; err != nil {
 		return err
 	}
-	a, err := s.awaitEqualLedgers(ctx)
+	diff, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
-	done := time.Since(began)
-	all := a.province - before
-	s.out.row(fmt.Sprintf("%d alerts", all),
-		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(all)/done.Seconds()),
-		formatDuration(done))
-	s.printLedgersEqual(a)
-	if all < minBurstAlerts && passes < maxBurstPasses {
-		return fmt.Errorf("the burst was %d alerts, want %d", all, minBurstAlerts)
+	burstTime := time.Since(began)
+	burstAlerts := diff.province - before
+	s.out.row(fmt.Sprintf("%d alerts", burstAlerts),
+		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(burstAlerts)/burstTime.Seconds()),
+		formatDuration(burstTime))
+	s.printLedgersEqual(diff)
+	if burstAlerts < minBurstAlerts && passes < maxBurstPasses {
+		return fmt.Errorf("the burst was %d alerts, want %d", burstAlerts, minBurstAlerts)
 	}
-	back := time.Now()
+	restarted := time.Now()
 	if err := leader.Start(ctx); err != nil {
 		return err
 	}
 	err = poll(ctx, func() (bool, error) {
 		ids, err := s.countyAlertIDs(ctx, leader)
-		return len(ids) == a.province, err
+		return len(ids) == diff.province, err
 	})
 	if err != nil {
 		return fmt.Errorf("wait until %s has caught up: %w", leader.ID(), err)
 	}
-	caught := time.Since(back)
-	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(caught))
+	catchUpTime := time.Since(restarted)
+	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(catchUpTime))
 	s.out.endStep(map[string]any{
 		"killed":      leader.ID(),
 		"leads":       next.ID(),
 		"election_ms": ms(elected),
-		"burst":       all,
-		"burst_ms":    ms(done),
-		"rejoin_ms":   ms(caught),
-		"county":      a.county,
-		"city":        a.city,
-		"province":    a.province,
+		"burst":       burstAlerts,
+		"burst_ms":    ms(burstTime),
+		"rejoin_ms":   ms(catchUpTime),
+		"county":      diff.county,
+		"city":        diff.city,
+		"province":    diff.province,
 	})
 	return nil
 }
@@ -109,57 +109,57 @@ func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*N
 // checkReconciliation checks that the ledgers are equal and that the counts of every stream add up.
 func (s *scenario) checkReconciliation(ctx context.Context) error {
 	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
-	a, err := s.awaitEqualLedgers(ctx)
+	diff, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
 	var streams []map[string]any
 	for _, site := range []string{county, city} {
-		var here []map[string]any
+		var siteStreams []map[string]any
 		err := poll(ctx, func() (bool, error) {
 			b, err := s.lab.RunningNode(site).Client().Balance(ctx)
 			if err != nil {
 				return false, err
 			}
-			here, s.balanced = nil, 0
-			for _, l := range b.Streams {
-				if l.Produced != l.Delivered+l.Pending {
+			siteStreams, s.balanced = nil, 0
+			for _, stream := range b.Streams {
+				if stream.Produced != stream.Delivered+stream.Pending {
 					return false, fmt.Errorf(
-						"the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, l.Origin,
-						l.Class, l.Produced, l.Delivered, l.Pending)
+						"the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, stream.Origin,
+						stream.Class, stream.Produced, stream.Delivered, stream.Pending)
 				}
-				if l.Pending > 0 {
+				if stream.Pending > 0 {
 					return false, nil
 				}
-				if l.Origin == county {
-					here = append(here, map[string]any{
+				if stream.Origin == county {
+					siteStreams = append(siteStreams, map[string]any{
 						"site":      site,
-						"origin":    l.Origin,
-						"class":     l.Class,
-						"produced":  l.Produced,
-						"delivered": l.Delivered,
-						"pending":   l.Pending,
+						"origin":    stream.Origin,
+						"class":     stream.Class,
+						"produced":  stream.Produced,
+						"delivered": stream.Delivered,
+						"pending":   stream.Pending,
 					})
-					if l.Class == "alert" || l.Class == "alarm" { // the other classes are not alerts
-						s.balanced += l.Produced
+					if stream.Class == "alert" || stream.Class == "alarm" { // the other classes are not alerts
+						s.balanced += stream.Produced
 					}
 				}
 			}
-			return len(here) > 0, nil
+			return len(siteStreams) > 0, nil
 		})
 		if err != nil {
 			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
 		}
-		streams = append(streams, here...)
+		streams = append(streams, siteStreams...)
 		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced),
 			"balanced")
 	}
-	s.printLedgersEqual(a)
-	s.summary.Detected = a.county
-	s.summary.City = a.city
-	s.summary.Province = a.province
-	s.summary.Lost = a.lost
-	s.summary.Duplicated = a.duplicated
+	s.printLedgersEqual(diff)
+	s.summary.Detected = diff.county
+	s.summary.City = diff.city
+	s.summary.Province = diff.province
+	s.summary.Lost = diff.lost
+	s.summary.Duplicated = diff.duplicated
 	s.out.endStep(map[string]any{"lanes": streams})
 	s.out.printSummary(s.summary.Balance, s.summary)
 	return nil

@@ -42,17 +42,17 @@ func (s *scenario) logs(ctx context.Context) error {
 	s.mu.Lock()
 	s.raised++ // the attack raises one alert
 	s.mu.Unlock()
-	up, err := s.awaitLogAlert(ctx, began)
+	alertDelay, err := s.awaitLogAlert(ctx, began)
 	if err != nil {
 		return err
 	}
-	s.out.row(siteLabel(county), attackTitle+" · province", formatDuration(up))
-	line, found, err := s.awaitLogLine(ctx, began)
+	s.out.row(siteLabel(county), attackTitle+" · province", formatDuration(alertDelay))
+	line, searchDelay, err := s.awaitLogLine(ctx, began)
 	if err != nil {
 		return err
 	}
-	s.out.row("search the subtree", line, formatDuration(found))
-	s.out.endStep(map[string]any{"alert_ms": ms(up), "search_ms": ms(found), "line": line})
+	s.out.row("search the subtree", line, formatDuration(searchDelay))
+	s.out.endStep(map[string]any{"alert_ms": ms(alertDelay), "search_ms": ms(searchDelay), "line": line})
 	return nil
 }
 
@@ -60,9 +60,9 @@ func (s *scenario) logs(ctx context.Context) error {
 func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Duration, error) {
 	for {
 		_, changed := s.watch.count(tierProvince)
-		for _, c := range s.watch.since(0) {
-			if strings.Contains(c.alert.Msg, attackTitle) && c.seenCount[tierProvince] > 0 {
-				return c.seen[tierProvince].Sub(began), nil
+		for _, tracked := range s.watch.since(0) {
+			if strings.Contains(tracked.alert.Msg, attackTitle) && tracked.seenCount[tierProvince] > 0 {
+				return tracked.seen[tierProvince].Sub(began), nil
 			}
 		}
 		select {

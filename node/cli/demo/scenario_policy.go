@@ -39,9 +39,9 @@ func (s *scenario) policy(ctx context.Context) error {
 		return fmt.Errorf("%s says the rules are applied and has none", county)
 	}
 	fields := map[string]any{"signatures": status.Detection.Signatures, "indicators": status.Detection.Indicators}
-	for _, d := range []*issuedPolicy{rules, indicators} {
-		s.out.row(d.label(), d.formatDelays(), formatDuration(d.last))
-		fields[d.kind+"_ms"] = d.delaysMS()
+	for _, issued := range []*issuedPolicy{rules, indicators} {
+		s.out.row(issued.label(), issued.formatDelays(), formatDuration(issued.last))
+		fields[issued.kind+"_ms"] = issued.delaysMS()
 	}
 	s.summary.PolicyMS = ms(rules.last)
 	s.out.note("%d signatures and %d indicators judge the traffic now. A rule set that could not be honoured whole would be refused by name and reason.",
@@ -107,10 +107,10 @@ func (s *scenario) issue(
 	ctx context.Context, kind string, body []byte, targets []string, want string,
 ) (*issuedPolicy, error) {
 	client := s.lab.Node(province + "/n1").Client()
-	d := &issuedPolicy{kind: kind, began: time.Now()}
+	issued := &issuedPolicy{kind: kind, began: time.Now()}
 	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: policyName, Targets: targets, Body: body})
 	if err != nil {
-		return nil, fmt.Errorf("issue the %s: %w", d.label(), err)
+		return nil, fmt.Errorf("issue the %s: %w", issued.label(), err)
 	}
 	expected := 0
 	for _, n := range s.lab.Nodes {
@@ -123,31 +123,31 @@ func (s *scenario) issue(
 		if err != nil {
 			return false, err
 		}
-		d.states = d.states[:0]
+		issued.states = issued.states[:0]
 		for _, n := range st.Nodes {
 			if n.Version == p.Version && (n.State == "applied" || n.State == "refused") {
-				d.states = append(d.states, n)
+				issued.states = append(issued.states, n)
 			}
 			if n.Version == p.Version && n.State == "refused" && want == "applied" {
 				return false, fmt.Errorf("%s/%s refused it: %s", n.Site, n.Node, n.Reason)
 			}
 		}
-		return len(d.states) >= expected, nil
+		return len(issued.states) >= expected, nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("the %s reached %d of %d nodes: %w", d.label(), len(d.states), expected, err)
+		return nil, fmt.Errorf("the %s reached %d of %d nodes: %w", issued.label(), len(issued.states), expected, err)
 	}
-	for _, n := range d.states {
-		d.last = max(d.last, n.At.Sub(d.began))
+	for _, n := range issued.states {
+		issued.last = max(issued.last, n.At.Sub(issued.began))
 	}
-	return d, nil
+	return issued, nil
 }
 
 // block issues a block list against the attackers. Nodes with the necessary privileges enforce it, and the others
 // refuse it with a reason.
 func (s *scenario) block(ctx context.Context) error {
 	s.out.beginStep("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
-	d, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, sibling}, "")
+	issued, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, sibling}, "")
 	if err != nil {
 		return err
 	}
@@ -160,19 +160,19 @@ func (s *scenario) block(ctx context.Context) error {
 		Kernel []string `json:"kernel,omitempty"` // as read back
 	}
 	var lines []line
-	for _, n := range d.states {
-		l := line{n.Site, n.Node, n.State, n.Reason, ms(n.At.Sub(d.began)), nil}
+	for _, n := range issued.states {
+		l := line{n.Site, n.Node, n.State, n.Reason, ms(n.At.Sub(issued.began)), nil}
 		if n.State == "applied" {
 			l.Kernel, err = s.blockedEntries(ctx, n.Site+"/"+n.Node)
 			if err != nil {
 				return err
 			}
 			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)),
-				formatDuration(n.At.Sub(d.began)))
+				formatDuration(n.At.Sub(issued.began)))
 			s.out.note("%s", strings.Join(l.Kernel, "  "))
 			s.blocked = l.Kernel
 		} else {
-			s.out.row(siteLabel(n.Site), "refused, and the province knows why:", formatDuration(n.At.Sub(d.began)))
+			s.out.row(siteLabel(n.Site), "refused, and the province knows why:", formatDuration(n.At.Sub(issued.began)))
 			s.out.note("%s", n.Reason)
 		}
 		lines = append(lines, l)

@@ -94,12 +94,12 @@ func addGroups(ctx context.Context, c *api.Client) error {
 }
 
 func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
-	empty, err := dispatchmod.Directory(ctx, c, "")
+	directory, err := dispatchmod.Directory(ctx, c, "")
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
 	}
 	var roles []string
-	for _, r := range empty.Roles {
+	for _, r := range directory.Roles {
 		if r.Ours {
 			roles = append(roles, r.Role)
 		}
@@ -130,12 +130,12 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
 	}
 	for _, t := range tables {
-		done, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
+		result, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
 		if err != nil {
 			return err
 		}
-		if done.Bad > 0 {
-			return done.Faults[0]
+		if result.Bad > 0 {
+			return result.Faults[0]
 		}
 	}
 	return nil

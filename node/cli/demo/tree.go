@@ -53,18 +53,18 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	if err := l.startFirstNode(ctx, l.Site(province)[0], nil); err != nil {
 		return nil, err
 	}
-	g, all := errgroup.WithContext(ctx)
-	g.Go(func() error { return done(province, l.startOtherNodes(all, province)) })
+	g, groupCtx := errgroup.WithContext(ctx)
+	g.Go(func() error { return done(province, l.startOtherNodes(groupCtx, province)) })
 	g.Go(func() error {
-		if err := l.startFirstNode(all, l.Site(city)[0], l.Site(province)[0]); err != nil {
+		if err := l.startFirstNode(groupCtx, l.Site(city)[0], l.Site(province)[0]); err != nil {
 			return err
 		}
-		g.Go(func() error { return done(city, l.startOtherNodes(all, city)) })
+		g.Go(func() error { return done(city, l.startOtherNodes(groupCtx, city)) })
 		g.Go(func() error {
 			return done(county,
-				l.startFirstNode(all, l.Site(county)[0], l.Site(city)[0], enforcementSettings(l.Site(county)[0])...))
+				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0], enforcementSettings(l.Site(county)[0])...))
 		})
-		g.Go(func() error { return done(sibling, l.startFirstNode(all, l.Site(sibling)[0], l.Site(city)[0])) })
+		g.Go(func() error { return done(sibling, l.startFirstNode(groupCtx, l.Site(sibling)[0], l.Site(city)[0])) })
 		return nil
 	})
 	if err := g.Wait(); err != nil {
@@ -130,9 +130,9 @@ func (l *Lab) enrol(ctx context.Context, n, parent *Node, settings ...string) er
 	if err != nil {
 		return err
 	}
-	g, both := errgroup.WithContext(ctx)
-	g.Go(func() error { return l.Init(both, n, siteName(n.Site), token, settings...) })
-	g.Go(func() error { return l.Approve(both, parent, n.Site) })
+	g, groupCtx := errgroup.WithContext(ctx)
+	g.Go(func() error { return l.Init(groupCtx, n, siteName(n.Site), token, settings...) })
+	g.Go(func() error { return l.Approve(groupCtx, parent, n.Site) })
 	return g.Wait()
 }
 

@@ -64,15 +64,15 @@ func (w *watcher) record(tier int, a api.Alert) {
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c := w.alerts[a.ID]
-	if c == nil {
-		c = &trackedAlert{alert: a}
-		w.alerts[a.ID] = c
-		w.order = append(w.order, c)
+	tracked := w.alerts[a.ID]
+	if tracked == nil {
+		tracked = &trackedAlert{alert: a}
+		w.alerts[a.ID] = tracked
+		w.order = append(w.order, tracked)
 	}
-	c.seenCount[tier]++
-	if c.seenCount[tier] == 1 {
-		c.seen[tier] = now
+	tracked.seenCount[tier]++
+	if tracked.seenCount[tier] == 1 {
+		tracked.seen[tier] = now
 		w.counts[tier]++
 	}
 	close(w.changed)
@@ -106,8 +106,8 @@ func (w *watcher) since(i int) []trackedAlert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	out := make([]trackedAlert, 0, len(w.order)-i)
-	for _, c := range w.order[i:] {
-		out = append(out, *c)
+	for _, tracked := range w.order[i:] {
+		out = append(out, *tracked)
 	}
 	return out
 }
@@ -139,10 +139,10 @@ type ledgerComparison struct {
 
 // compareLedgers compares the three ledgers by record ID.
 func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
-	a := ledgerComparison{county: len(county), city: len(city), province: len(province)}
-	own := map[string]bool{}
+	diff := ledgerComparison{county: len(county), city: len(city), province: len(province)}
+	inCounty := map[string]bool{}
 	for _, r := range county {
-		own[r.ID] = true
+		inCounty[r.ID] = true
 	}
 	for i, ledger := range [][]api.AlertID{county, city, province} {
 		ids := map[string]bool{}
@@ -155,22 +155,22 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 		for _, r := range ledger {
 			p := place{r.Origin, r.Class, r.Epoch, r.Seq}
 			if ids[r.ID] || places[p] {
-				a.duplicated++
+				diff.duplicated++
 			}
 			ids[r.ID], places[p] = true, true
-			if i > 0 && !own[r.ID] {
-				a.unexpected++
+			if i > 0 && !inCounty[r.ID] {
+				diff.unexpected++
 			}
 		}
 		if i > 0 {
-			for id := range own {
+			for id := range inCounty {
 				if !ids[id] {
-					a.lost++
+					diff.lost++
 				}
 			}
 		}
 	}
-	return a
+	return diff
 }
 
 // equal reports whether all three ledgers hold exactly the same records.
