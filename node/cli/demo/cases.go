@@ -44,6 +44,7 @@ func openCaseWithEntries(
 	return v, nil
 }
 
+// phoneReport returns a case entry for a report by telephone from caller, at office, to the person who answered.
 func phoneReport(office, caller, answered string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:   "报告",

@@ -99,6 +99,7 @@ func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error
 	}
 	codes := append([]string{county, sibling}, cities()[1:max(1, s.opts.Cities)]...)
 	for i, code := range codes {
+		// The first site is the busiest, with 33 events in its peak hour. Each further site has fewer.
 		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
 		if err != nil {
 			return nil, fmt.Errorf("start the simulated day at %s: %w", siteLabel(code), err)
@@ -198,7 +199,8 @@ func readLines(ctx context.Context, r io.Reader) <-chan string {
 	return lines
 }
 
-// runCommand runs a cut, mend or attack command, and returns when the sites show its effect.
+// runCommand runs a typed command, and returns when the sites show its effect. "cut SITE" breaks a site's link to its
+// parent, "mend SITE" restores it, and "attack SITE" replays the demo's capture there.
 func (s *scenario) runCommand(ctx context.Context, command string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()

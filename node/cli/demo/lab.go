@@ -26,7 +26,7 @@ type LabConfig struct {
 	Environ []string // added to every child's environment
 	Root    string   // parent of the lab's directory; "" = the system's temporary directory
 	Seed    uint64   // random seed of the relays
-	Small   bool     // Grow gives every site one node
+	Small   bool     // BuildTree gives every site one node
 }
 
 // Lab is a set of nodes that run as processes on this machine, and the relays between their sites. Failed signals when
@@ -67,6 +67,7 @@ func NewLab(c LabConfig) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a directory for the demo: %w", err)
 	}
+	// Every node's directory name has the same length as this example.
 	if longest := filepath.Join(dir, "440106-n1", api.SocketName); len(longest) > socketPathMax {
 		return nil, errors.Join(fmt.Errorf(
 			"make a directory for the demo: %s is too long for a socket; set TMPDIR to a shorter one", dir),

@@ -19,6 +19,8 @@ func processAttributes(userns bool) *syscall.SysProcAttr {
 	return a
 }
 
+// lockThread pins the calling goroutine to its OS thread. Pdeathsig kills a child when the thread that started it
+// exits, so that thread must stay alive.
 func lockThread() { runtime.LockOSThread() }
 
 // userNamespaces reports whether the kernel allows a user namespace, by running the short-lived cmd in one.

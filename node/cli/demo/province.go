@@ -20,7 +20,7 @@ const (
 	queryDeadline = 5 * time.Second
 	idleDuration  = 10 * time.Second         // five heartbeats
 	smallReserve  = "limits.free_disk=16MiB" // the default reserves of 144 sites would take 18 GB of one disk
-	killOneIn     = 12                       // ten of 122 counties
+	killOneIn     = 12                       // the demo kills one county in this many: ten of 122
 )
 
 // provinceScenario is the scenario for --shape: as many sites as a real province has, each a process with its own
@@ -86,6 +86,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 			}
 		}
 		p.top = l.Nodes[0]
+		// The counties are added last, so this ends up as their nodes.
 		p.counties = l.Nodes[before:]
 		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
 			if n == p.top {
@@ -216,7 +217,7 @@ func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
 	return p.reconciler.replay(ctx, n, p.pcap)
 }
 
-// querySubtree queries the whole tree, and checks that the number of sites that answer equals living.
+// querySubtree queries the whole tree, checks that exactly wantAnswers sites answer, and returns the query's duration.
 func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (time.Duration, error) {
 	r, err := p.top.Client().Query(ctx, api.QueryRequest{
 		Expr:     "*",
@@ -258,6 +259,7 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// The count of online sites excludes the province itself.
 	if err := p.awaitOnlineSites(ctx, living-1); err != nil {
 		return err
 	}

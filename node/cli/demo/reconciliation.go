@@ -42,6 +42,7 @@ func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
 // reconcile waits until all alerts are delivered, and compares each county's ledger with its city's and the province's
 // by record ID.
 func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
+	// idsBySite is keyed by the site that holds the alerts, and then by the site that raised them.
 	idsBySite := map[string]map[string][]api.AlertID{}
 	for i := len(re.lab.Nodes) - 1; i >= 0; i-- { // children first, so that each parent already has their alerts
 		n := re.lab.Nodes[i]

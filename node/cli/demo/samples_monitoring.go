@@ -142,6 +142,7 @@ func fakeFirewall() http.Handler {
 	return mux
 }
 
+// firewallProfile tells the response module how to drive fakeFirewall.
 const firewallProfile = `via: http
 acts:
   block:
@@ -150,6 +151,7 @@ acts:
     undo: [send: "DELETE /blocklist/${address}"]
 `
 
+// response registers the simulated firewall, and orders it to block two addresses.
 func (s *sampleLoader) response(ctx context.Context) error {
 	addr, err := s.listen(fakeFirewall())
 	if err != nil {
@@ -202,7 +204,7 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	)
 }
 
-// business issues a business system's policy and sends its log. It needs the syslog input that the method province
+// business issues a business system's policy and sends its log. It needs the syslog input that sampleLoader.province
 // adds.
 func (s *sampleLoader) business(ctx context.Context) error {
 	const name = "benefits"
@@ -219,6 +221,7 @@ func (s *sampleLoader) business(ctx context.Context) error {
 	return s.top.sendSyslog(ctx, provinceDay().BusinessLog(time.Now()))
 }
 
+// data registers an API as a data source, and replays traffic to it every 15 seconds until a data asset is discovered.
 func (s *sampleLoader) data(ctx context.Context) error {
 	site := provinceDay()
 	source := datasec.Source{Kind: "api", Address: site.API().String()}

@@ -59,6 +59,7 @@ func (s *sampleLoader) province(ctx context.Context) error {
 	}
 	if err := poll(ctx, func() (bool, error) { // traffic is attributed to a tenant only once its VPCs have become zones
 		list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{
+			// A trailing "!" selects the site itself, without the sites below it.
 			Scope: province + "!",
 			Zone:  tenant.ID + "/portal",
 			Limit: 1,
@@ -226,6 +227,7 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 	}
 	decisions := []triage.Decision{{Verb: triage.Take}, {Verb: triage.Close, Text: "扫描探测，未成功"}}
 	for _, g := range list.Groups {
+		// Groups of level 3 are taken, and groups of level 4, the scans, are closed.
 		d := &decisions[g.Level-3]
 		d.Groups = append(d.Groups, g.ID)
 	}

@@ -23,7 +23,8 @@ type scenario struct {
 	raised  uint64 // alert records that the replays wrote to the county's ledger
 	perPass int    // alert records from one replay of the capture
 
-	blocked  []string // entries blocked in the county's kernel, as read back
+	blocked []string // entries blocked in the county's kernel, as read back
+	// balanced is the number of the county's alert records in the latest reconciliation of a site's streams.
 	balanced uint64
 
 	closedIncident string // case number of the county's closed incident

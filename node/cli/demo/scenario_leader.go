@@ -15,6 +15,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	began := time.Now()
 	burst := make(chan error, 1)
 	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
+	// Let a quarter of the burst arrive before killing the leader.
 	err := s.watch.wait(ctx, tierProvince, before+max(1, passes*s.perPass/4))
 	if err != nil {
 		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)

@@ -27,6 +27,7 @@ const (
 	unitGroup  = "service-centre"
 )
 
+// units is a CSV table of organizational units. The placeholder takes the duty room's roles.
 const units = `id,name,roles,group
 duty-room,网络安全应急办,%s,` + staffGroup + `
 service-centre,政务服务中心,成员单位;资产管理单位,` + unitGroup + `
@@ -37,7 +38,8 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// The phone numbers begin with 100, which no carrier assigns.
+// persons is a CSV table of staff. The two placeholders take the account names of the duty officer and of the unit's
+// responder. The phone numbers begin with 100, which no carrier assigns.
 const persons = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
@@ -93,6 +95,8 @@ func addGroups(ctx context.Context, c *api.Client) error {
 		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
+// enterDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's persons
+// are linked to the accounts of roleAccounts.
 func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
 	directory, err := dispatchmod.Directory(ctx, c, "")
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
@@ -100,6 +104,7 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 	}
 	var roles []string
 	for _, r := range directory.Roles {
+		// Ours marks the roles that belong to this site's tier.
 		if r.Ours {
 			roles = append(roles, r.Role)
 		}
@@ -144,6 +149,7 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 // enterRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
 // the current shift.
 func enterRoster(ctx context.Context, c *api.Client) error {
+	// Each of turns is the comma-separated rotation of persons for one post, in the order of duty.Posts.
 	shift := func(name, start string, turns ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
 		for i, persons := range turns {

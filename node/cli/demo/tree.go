@@ -17,10 +17,10 @@ import (
 	"fengsui/node/config"
 )
 
-// BuildTree builds the scenario's tree through the real registration: a province and a city of three nodes, and two
-// counties of one. Each site reaches its parent through a relay, and the first county may enforce block lists in its
-// own namespace. Grow returns when all sites have their voters and all links are online, with the time that each site
-// took.
+// BuildTree builds the scenario's tree through the real registration: a province and a city of three nodes each, and
+// two counties of one node each. Each site reaches its parent through a relay, and the first county may enforce block
+// lists in its own namespace. BuildTree returns when all sites have their voters and all links are online, with the
+// time that each site took.
 func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string

@@ -23,6 +23,7 @@ func measureUsage(nodes ...*Node) (sum resourceUsage) {
 		own := strconv.Itoa(n.PID())
 		for pid := range strings.FieldsSeq(own + " " + strings.Join(readProcFiles(own, "task/*/children"), " ")) {
 			memory := readProcFiles(pid, "smaps_rollup")
+			// The first number in schedstat is the CPU time in nanoseconds. smaps_rollup gives sizes in KiB.
 			sum.cpu += time.Duration(sumNumbersAfter("", readProcFiles(pid, "task/*/schedstat")))
 			sum.resident += sumNumbersAfter("Rss:", memory) << 10
 			sum.private += sumNumbersAfter("Anonymous:", memory) << 10
