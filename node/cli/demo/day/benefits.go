@@ -74,6 +74,7 @@ func (s *Site) APITraffic(now time.Time) *Traces {
 // fakeCitizen returns a fictitious person as JSON, with a well-formed identity number (GB 11643).
 func fakeCitizen(n int) string {
 	digits := fmt.Sprintf("440106%d%02d%02d%03d", 1950+n%50, 1+n%12, 1+n%28, 100+n)
+	// Compute the check character by ISO 7064 MOD 11-2.
 	sum := 0
 	for _, d := range digits {
 		sum = (sum + int(d-'0')) * 2 % 11

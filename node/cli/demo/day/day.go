@@ -27,7 +27,8 @@ type Site struct {
 	rng     *rand.Rand
 }
 
-// New returns a site with about perHour episodes in its busiest hour. The same code always gives the same day.
+// New returns a site with about perHour episodes (simulated scans or attacks) in its busiest hour. The same code always
+// gives the same day.
 func New(code, name string, perHour float64) *Site {
 	n, _ := strconv.ParseUint(code, 10, 64) // used only as a seed, so any number will do
 	return &Site{name: name, network: byte(n % 10000 % 251), perHour: perHour, rng: rand.New(rand.NewPCG(n, 0))}
@@ -99,6 +100,7 @@ func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, fals
 // older ones would already have been handled.
 func (s *Site) PastDay(now time.Time) *Traces {
 	const recent = 3 * time.Hour
+	// busy is the activity in each hour of the day in China, relative to the peak.
 	busy := [24]float64{
 		.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35,
 	}

@@ -86,6 +86,7 @@ func (s *Site) pickEpisode(allowSevere bool) (chosen episode) {
 			continue
 		}
 		sum += e.weight
+		// Weighted reservoir sampling: replace the choice with probability weight/sum.
 		if s.rng.IntN(sum) < e.weight {
 			chosen = e
 		}
