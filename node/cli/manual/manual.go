@@ -20,12 +20,12 @@ var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.
 // Long as Markdown.
 func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, error) {
 	pages := map[string]string{}
-	for left := []*cobra.Command{c}; len(left) > 0; left = left[1:] {
-		c := left[0]
+	for queue := []*cobra.Command{c}; len(queue) > 0; queue = queue[1:] {
+		c := queue[0]
 		if c.Hidden {
 			continue
 		}
-		left = append(left, c.Commands()...)
+		queue = append(queue, c.Commands()...)
 		name, args, _ := strings.Cut(c.Use, " ")
 		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short),
 			helpToMarkdown(c.Long)
