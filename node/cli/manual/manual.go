@@ -50,9 +50,10 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 }
 
 var (
-	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // removed to keep builds reproducible
+	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // matches the date in the title line, which is removed to keep builds reproducible
 	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
-	// keeps commands copied from a page runnable
+	// minusSigns escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
+	// commands copied from a page runnable.
 	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
 	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
 	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
