@@ -60,12 +60,12 @@ func checkName(s string) string {
 }
 
 func checkNode(s string) string {
-	good := s != "" && len(s) <= nodeBytesMax
+	valid := s != "" && len(s) <= nodeBytesMax
 	for i, r := range s {
-		letter := r >= 'a' && r <= 'z' || r >= '0' && r <= '9'
-		good = good && (letter || r == '-' && i > 0)
+		alphanumeric := r >= 'a' && r <= 'z' || r >= '0' && r <= '9'
+		valid = valid && (alphanumeric || r == '-' && i > 0)
 	}
-	if !good {
+	if !valid {
 		return "is not a node name; use up to " + strconv.Itoa(nodeBytesMax) +
 			" lower-case letters, digits and dashes, such as n1"
 	}

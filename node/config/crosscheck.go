@@ -10,7 +10,7 @@ import (
 )
 
 // checkRequired reports missing required settings, except those that already have a problem.
-func checkRequired(c *Config, name string, already []Problem) []Problem {
+func checkRequired(c *Config, fileName string, already []Problem) []Problem {
 	var out []Problem
 	for _, k := range []struct{ path, value, hint string }{
 		{"site", c.Site, "add the GB/T 2260 code of this site, such as `site: 440106`"},
@@ -21,7 +21,7 @@ func checkRequired(c *Config, name string, already []Problem) []Problem {
 			return p.Key == k.path || p.Key == "" || p.Key == envName(k.path)
 		})
 		if k.value == "" && !reported {
-			out = append(out, Problem{File: name, Key: k.path, Text: "is not given", Hint: k.hint})
+			out = append(out, Problem{File: fileName, Key: k.path, Text: "is not given", Hint: k.hint})
 		}
 	}
 	return out
@@ -31,10 +31,10 @@ func checkRequired(c *Config, name string, already []Problem) []Problem {
 const raftLogBytesMin = 24 << 20
 
 // crossCheck checks settings against each other.
-func crossCheck(c *Config, name string) []Problem {
-	out := checkRequired(c, name, nil)
+func crossCheck(c *Config, fileName string) []Problem {
+	out := checkRequired(c, fileName, nil)
 	add := func(key, text, hint string) {
-		out = append(out, Problem{File: name, Key: key, Text: text, Hint: hint})
+		out = append(out, Problem{File: fileName, Key: key, Text: text, Hint: hint})
 	}
 	if listen, err := netip.ParseAddrPort(c.Listen); err == nil && c.Advertise == "" && listen.Addr().IsUnspecified() {
 		add("advertise", "is not given although listen is "+c.Listen,
@@ -74,7 +74,7 @@ func crossCheck(c *Config, name string) []Problem {
 	if size := c.Limits.RaftLogBytes; size != 0 && size < raftLogBytesMin {
 		add("limits.raft_log", "is "+formatSize(size), "write "+formatSize(raftLogBytesMin)+" or more")
 	}
-	c.relateConsole(add)
+	c.crossCheckConsole(add)
 	if c.Store.Off && (c.Store.URL != "" || len(c.Inputs) > 0) {
 		add("store.off", "goes with neither store.url nor inputs: logs would be acknowledged and never kept",
 			"remove store.off, or those")
@@ -101,8 +101,8 @@ func crossCheck(c *Config, name string) []Problem {
 	return out
 }
 
-// relateConsole checks the console's certificates and address against each other.
-func (c *Config) relateConsole(add func(key, text, hint string)) {
+// crossCheckConsole checks the console's certificates and address against each other.
+func (c *Config) crossCheckConsole(add func(key, text, hint string)) {
 	pkcs12 := slices.Contains([]string{".p12", ".pfx"}, strings.ToLower(filepath.Ext(c.Console.Certificate)))
 	if pkcs12 && c.Console.Key != "" {
 		add("console.key", "is given, but a PKCS#12 file holds its own key", "remove console.key")

@@ -177,7 +177,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 	if !ok {
 		return in, false
 	}
-	before := len(r.problems)
+	problemsBefore := len(r.problems)
 	for _, t := range transports() { // find the type first, because it determines the valid keys
 		for _, v := range values {
 			if k, isText := v.Key.(*ast.StringNode); isText && k.Value == "type" {
@@ -201,7 +201,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 			r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 		}
 	}
-	if len(r.problems) > before {
+	if len(r.problems) > problemsBefore {
 		return in, false
 	}
 	if in.Run == nil {

@@ -51,21 +51,21 @@ func (r *reader) readSources(n ast.Node) {
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
 		}
-		_, pcap := r.seen[path+".pcap"]
-		_, iface := r.seen[path+".interface"]
-		if pcap == iface {
+		_, hasPcap := r.seen[path+".pcap"]
+		_, hasInterface := r.seen[path+".interface"]
+		if hasPcap == hasInterface {
 			r.add(item, path, "wants exactly one of pcap and interface", "")
 		}
 		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
 		otherKind := "interface"
 		thisKind := "pcap"
-		if iface {
+		if hasInterface {
 			invalidKeys = []string{"speed", "repeat"}
 			otherKind = "pcap"
 			thisKind = "interface"
 		}
 		for _, name := range invalidKeys {
-			if _, given := r.seen[path+"."+name]; given && pcap != iface {
+			if _, given := r.seen[path+"."+name]; given && hasPcap != hasInterface {
 				r.add(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}
 		}
@@ -87,7 +87,7 @@ func (r *reader) readZones(n ast.Node) {
 		return
 	}
 	fields := zoneKeys()
-	before := len(r.problems)
+	problemsBefore := len(r.problems)
 	var zones []zone.Zone
 	for i, item := range list.Values {
 		path := fmt.Sprintf("%s[%d]", zonesPath, i)
@@ -121,7 +121,7 @@ func (r *reader) readZones(n ast.Node) {
 		zones = append(zones, z)
 		// Each zone is checked together with the earlier ones, so that a conflict is reported at the zone that
 		// introduces it.
-		if len(r.problems) == before {
+		if len(r.problems) == problemsBefore {
 			if _, err := zone.New(zones); err != nil {
 				r.add(item, path, err.Error(), "")
 			}

@@ -63,7 +63,7 @@ func editDistance(a, b string) int {
 	const longest = 64
 	a = a[:min(len(a), longest)]
 	b = b[:min(len(b), longest)]
-	before := make([]int, len(b)+1)
+	prevPrev := make([]int, len(b)+1)
 	prev := make([]int, len(b)+1)
 	row := make([]int, len(b)+1)
 	for j := range prev {
@@ -78,10 +78,10 @@ func editDistance(a, b string) int {
 			}
 			row[j] = min(prev[j]+1, row[j-1]+1, prev[j-1]+cost)
 			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
+				row[j] = min(row[j], prevPrev[j-2]+1)
 			}
 		}
-		before, prev, row = prev, row, before
+		prevPrev, prev, row = prev, row, prevPrev
 	}
 	return prev[len(b)]
 }

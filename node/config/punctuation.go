@@ -21,12 +21,12 @@ var fullWidthSyntax = regexp.MustCompile(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.
 // WidePunctuation reports the first full-width character in a position where YAML needs its ASCII form. It returns nil
 // if there is none.
 func WidePunctuation(text []byte) *Problem {
-	number := 0
+	lineNumber := 0
 	for line := range bytes.Lines(text) {
-		number++
+		lineNumber++
 		if m := fullWidthSyntax.FindSubmatchIndex(line); m != nil {
 			at := max(m[2], m[4], m[6])
-			return &Problem{Line: number, Column: 1 + utf8.RuneCount(line[:at]), Text: fullWidthMessage(line[at:])}
+			return &Problem{Line: lineNumber, Column: 1 + utf8.RuneCount(line[:at]), Text: fullWidthMessage(line[at:])}
 		}
 	}
 	return nil
@@ -52,7 +52,7 @@ func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 		return slices.Insert(problems, 0, Problem{File: name, Text: err.Error()})
 	}
 	lines := bytes.Split(text, []byte("\n"))
-	wide := WidePunctuation(text)
+	unreported := WidePunctuation(text)
 	for i, p := range problems {
 		if p.Line < 1 || p.Line > len(lines) {
 			continue
@@ -60,14 +60,14 @@ func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 		line, _, _ := bytes.Cut(lines[p.Line-1], []byte(" #"))
 		if at := bytes.IndexAny(line, fullWidthMarks); at >= 0 {
 			problems[i].Hint = strings.TrimSuffix(fullWidthMessage(line[at:])+"; "+p.Hint, "; ")
-			if wide != nil && wide.Line == p.Line {
-				wide = nil
+			if unreported != nil && unreported.Line == p.Line {
+				unreported = nil
 			}
 		}
 	}
-	if wide == nil {
+	if unreported == nil {
 		return problems
 	}
-	wide.File = name
-	return slices.Insert(problems, 0, *wide)
+	unreported.File = name
+	return slices.Insert(problems, 0, *unreported)
 }

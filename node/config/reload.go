@@ -54,18 +54,18 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 			r.Restart = append(r.Restart, k.path)
 		}
 	}
-	fixed := len(r.Applied)
+	listsStart := len(r.Applied)
 	for path, dump := range map[string]func(*Config, *strings.Builder){
 		sourcesPath: (*Config).dumpSources,
 		zonesPath:   (*Config).dumpZones,
 		inputsPath:  (*Config).dumpInputs,
 		sharePath:   (*Config).dumpShares,
 	} {
-		var was, is strings.Builder
-		dump(c, &was)
-		dump(next, &is)
+		var oldText, newText strings.Builder
+		dump(c, &oldText)
+		dump(next, &newText)
 		switch {
-		case was.String() == is.String():
+		case oldText.String() == newText.String():
 		case path == sourcesPath || path == inputsPath:
 			r.Applied = append(r.Applied, path)
 		default:
@@ -76,7 +76,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	merged.Inputs = next.Inputs
 	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable),
 		slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
-	slices.Sort(r.Applied[fixed:])
+	slices.Sort(r.Applied[listsStart:])
 	slices.Sort(r.Restart)
 	return &merged, r
 }
