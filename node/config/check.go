@@ -24,6 +24,8 @@ const (
 	hostBytesMax  = 253 // RFC 1035
 )
 
+// checkNotEmpty rejects a blank value. Like every check function in this file, it returns "" for a valid value, and
+// otherwise a description of the problem that reads on from the quoted value.
 func checkNotEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"
@@ -165,8 +167,10 @@ func checkReachable(s string) string {
 	return ""
 }
 
+// checkStorageNode is like checkReachable, but also rejects URL and list punctuation.
 func checkStorageNode(s string) string {
 	if strings.ContainsAny(s, ",=?#@") {
+		// The empty address always fails, which yields the usual message.
 		return checkReachable("")
 	}
 	return checkReachable(s)

@@ -17,6 +17,8 @@ func (c *Config) Dump(w io.Writer) error {
 	var b strings.Builder
 	section := ""
 	for _, k := range keys() {
+		// This is the first key of the capture section. The list of sources is not in the key table, so write it here,
+		// together with the section's heading.
 		if k.path == "capture.home_net" {
 			c.dumpSources(&b)
 			section = "capture"

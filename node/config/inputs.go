@@ -197,6 +197,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		switch {
 		case j >= 0:
 			setField(r, fields[j], path+"."+name, &in, v.Value)
+		// Without a valid type, the transport's keys are unknown, so none is reported.
 		case in.Run != nil:
 			r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 		}

@@ -21,6 +21,7 @@ type key[T any] struct {
 }
 
 // namedKeys returns the table of all keys, in the order in which help lists them.
+// namedKeys returns the table of settings, except for the lists of entries and the keys that limitKeys generates.
 func namedKeys() []key[Config] {
 	return slices.Concat(nodeKeys(), detectionKeys(), analysisKeys(), storageKeys(), consoleKeys(), operationKeys())
 }

@@ -9,12 +9,14 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitValue is the value of one of limits.Settable.
+// limitValue is a configurable resource limit: its definition in package limits, and a pointer to its value in a
+// Config.
 type limitValue struct {
 	limit limits.Limit
 	value *int64
 }
 
+// limitKeys returns one key for each configurable limit.
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
 		doc := l.What.EN + "; 0 = by the machine"
@@ -30,6 +32,7 @@ func limitKeys() (list []key[Config]) {
 	return list
 }
 
+// keys returns all settings of a Config, except for the lists of entries.
 func keys() []key[Config] { return slices.Concat(namedKeys(), limitKeys()) }
 
 func (v limitValue) format(n int64) string {

@@ -207,6 +207,8 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 			continue
 		}
 		path := prefix + name
+		// New files have the top-level dotted key capture.external_net. The same setting inside the capture section
+		// takes precedence, so skip the dotted key if that has been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
 			continue
 		}
@@ -263,7 +265,7 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	}
 	path := prefix + s.Value
 	if s.Value == externalNetPath {
-		path += " (in one line)" // see NewSiteDefaults
+		path += " (in one line)" // a separate entry in seen, so that the dotted key and the nested key are not duplicates
 	}
 	if line, again := r.seen[path]; again {
 		r.add(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")

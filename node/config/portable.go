@@ -35,6 +35,7 @@ func (c *Config) Portable() Portable {
 	defaults.Name = c.Site
 	for _, k := range keys() {
 		if value := dumpValue(k.ptr(c)); value != `""` && (c.IsSet(k.path) || value != dumpValue(k.ptr(defaults))) {
+			// The key "plan" holds either an ID or an absolute path, and names a file only in the second case.
 			p.Keys = append(p.Keys, Setting{k.path, value, k.file || k.path == "plan" && filepath.IsAbs(c.Plan)})
 		}
 	}
@@ -70,6 +71,7 @@ func settingsOf[T any](fields []key[T], of *T) (list []Setting) {
 func (p Portable) YAML() string {
 	var order []string
 	sections := map[string]string{}
+	// add appends a key to the text of its top-level section, indenting it if it is nested.
 	add := func(path, value string) {
 		section, name, nested := strings.Cut(path, ".")
 		if _, known := sections[section]; !known {

@@ -25,6 +25,7 @@ func WidePunctuation(text []byte) *Problem {
 	for line := range bytes.Lines(text) {
 		lineNumber++
 		if m := fullWidthSyntax.FindSubmatchIndex(line); m != nil {
+			// Exactly one of the three groups matched; the others start at -1.
 			at := max(m[2], m[4], m[6])
 			return &Problem{Line: lineNumber, Column: 1 + utf8.RuneCount(line[:at]), Text: fullWidthMessage(line[at:])}
 		}
@@ -52,6 +53,8 @@ func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 		return slices.Insert(problems, 0, Problem{File: name, Text: err.Error()})
 	}
 	lines := bytes.Split(text, []byte("\n"))
+	// Add a hint to each problem whose line has a full-width character. The first misplaced one becomes a problem of
+	// its own, unless such a hint covers its line.
 	unreported := WidePunctuation(text)
 	for i, p := range problems {
 		if p.Line < 1 || p.Line > len(lines) {

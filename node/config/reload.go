@@ -55,6 +55,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 		}
 	}
 	listsStart := len(r.Applied)
+	// Compare the lists by their dumped text. Changes to sources and inputs apply at once; the others need a restart.
 	for path, dump := range map[string]func(*Config, *strings.Builder){
 		sourcesPath: (*Config).dumpSources,
 		zonesPath:   (*Config).dumpZones,
@@ -74,6 +75,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	}
 	merged.Capture = next.Capture
 	merged.Inputs = next.Inputs
+	// Whether a key was set explicitly comes from next for reloadable keys, and from c for the others.
 	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable),
 		slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
 	slices.Sort(r.Applied[listsStart:])
