@@ -44,8 +44,8 @@ func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if now.Sub(l.swept) > burstWindow { // forget clients that hold no slots and have their full allowance
-		maps.DeleteFunc(l.clients, func(_ string, s *clientUsage) bool {
-			return s.held == 0 && s.usedUntil.Before(now)
+		maps.DeleteFunc(l.clients, func(_ string, usage *clientUsage) bool {
+			return usage.held == 0 && usage.usedUntil.Before(now)
 		})
 		l.swept = now
 	}
