@@ -154,6 +154,7 @@ func withDeadlines(next http.Handler) http.Handler {
 			// A browser page cannot read the trailer that reports an incomplete response. Make the download fail, or a
 			// partial file would look complete.
 			_ = deadlineWriter{w}.FlushError() // without any response the browser would retry
+			// A deadline in the past aborts the response.
 			deadlineWriter{w}.setDeadline(time.Unix(1, 0))
 			return
 		}

@@ -54,6 +54,8 @@ func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool
 		s = &clientUsage{}
 		l.clients[client] = s
 	}
+	// Refuse the client if the client table is full, if the total or per-client concurrency limit is reached, if it is
+	// a heavy client and only reserved slots remain, or if it has used up its burst.
 	if s == nil || l.held >= l.totalMax || s.held >= l.perClientMax ||
 		l.held >= l.totalMax/2 && s.held >= lightClientSlots || s.usedUntil.Sub(now) >= burstWindow {
 		return nil, false
