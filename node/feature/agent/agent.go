@@ -84,17 +84,17 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 
 // forwardInputs passes the lines that the inputs read to a journal, unparsed. The node parses them.
 func forwardInputs(
-	ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger,
+	ctx context.Context, inputs []collector.Input, to collector.Journal, dataDir string, log *slog.Logger,
 ) error {
-	none, err := normalize.Compile(nil)
+	noPacks, err := normalize.Compile(nil)
 	if err != nil {
 		return err
 	}
 	return collector.New(collector.Config{
 		Inputs:  inputs,
 		Journal: to,
-		Packs:   normalize.NewPacks(none),
-		Dir:     filepath.Join(data, "positions"),
+		Packs:   normalize.NewPacks(noPacks),
+		Dir:     filepath.Join(dataDir, "positions"),
 		Kept:    maxLogAge,
 		Logger:  log,
 		Forward: true,
@@ -106,10 +106,10 @@ type uplink struct {
 	cfg  *Config
 	open func(context.Context) (net.Conn, error)
 
-	mu           sync.Mutex
-	conn         net.Conn
-	packed, text []byte
-	limiter      *rate.Limiter
+	mu              sync.Mutex
+	conn            net.Conn
+	packed, scratch []byte
+	limiter         *rate.Limiter
 }
 
 // Append implements collector.Journal. It tries again until ctx ends.
@@ -119,7 +119,7 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.packed, u.text = wire.AppendEvents(u.packed[:0], u.text, b)
+	u.packed, u.scratch = wire.AppendEvents(u.packed[:0], u.scratch, b)
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		err := u.send(ctx)

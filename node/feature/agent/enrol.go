@@ -102,16 +102,16 @@ func (d Dial) call(
 
 // Enrol creates a key in the directory data, and registers it under the given host name at the token's site. It is safe
 // to retry.
-func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Token) error {
-	if err := durable.EnsureDir(data, 0o700); err != nil {
+func Enrol(ctx context.Context, dial Dial, dataDir, name string, token protocol.Token) error {
+	if err := durable.EnsureDir(dataDir, 0o700); err != nil {
 		return err
 	}
-	unlock, err := durable.LockDir(data)
+	unlock, err := durable.LockDir(dataDir)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock is released at process exit anyway
-	key, err := ensureKey(filepath.Join(data, keyFile))
+	key, err := ensureKey(filepath.Join(dataDir, keyFile))
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Tok
 	for _, addr := range token.Nodes {
 		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret},
 			func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
-			return saveJSON(filepath.Join(data, stateFile), s)
+			return saveJSON(filepath.Join(dataDir, stateFile), s)
 		}
 	}
 	return fmt.Errorf("enrol %s: %w", name, err)

@@ -106,64 +106,64 @@ type enrolledAgent struct {
 
 // RunEnrolled monitors the host and checks in at its site until ctx ends.
 func RunEnrolled(ctx context.Context, opts Options) error {
-	g := &enrolledAgent{
+	agent := &enrolledAgent{
 		Options:    opts,
 		taskErrors: map[string]string{},
 		limiter:    newLimiter(opts.Rate),
 		collector:  inventory.Collector{Root: opts.System, Proc: "/proc"},
 	}
-	g.isolation = newIsolationManager(opts)
-	g.state.Libraries = map[string]string{}
-	if err := loadJSON(g.path(stateFile),
-		&g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {
-		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", g.Data)
+	agent.isolation = newIsolationManager(opts)
+	agent.state.Libraries = map[string]string{}
+	if err := loadJSON(agent.path(stateFile),
+		&agent.state); errors.Is(err, os.ErrNotExist) || err == nil && len(agent.state.Nodes) == 0 {
+		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", agent.Data)
 	} else if err != nil {
 		return err
 	}
-	unlock, err := durable.LockDir(g.Data)
+	unlock, err := durable.LockDir(agent.Data)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock is released at process exit anyway
-	g.key, err = gmcrypto.LoadKey(g.path(keyFile), nil)
+	agent.key, err = gmcrypto.LoadKey(agent.path(keyFile), nil)
 	if err != nil {
 		return err
 	}
-	g.spool, err = spool.Open(g.path("spool"), spoolBytes)
+	agent.spool, err = spool.Open(agent.path("spool"), spoolBytes)
 	if err != nil {
 		return err
 	}
-	if err := loadJSON(g.path(fileStateFile), &g.files); !errors.Is(err, os.ErrNotExist) {
-		g.recordTaskResult("remember files", err)
+	if err := loadJSON(agent.path(fileStateFile), &agent.files); !errors.Is(err, os.ErrNotExist) {
+		agent.recordTaskResult("remember files", err)
 	}
-	if g.ActivitySource != activity.Off {
-		g.kernel, err = activity.Open(g.ActivitySource)
-		g.recordTaskResult("hear the kernel", err)
+	if agent.ActivitySource != activity.Off {
+		agent.kernel, err = activity.Open(agent.ActivitySource)
+		agent.recordTaskResult("hear the kernel", err)
 	}
-	parts, ctx := errgroup.WithContext(ctx)
-	parts.Go(func() error {
-		g.isolation.run(ctx)
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		agent.isolation.run(ctx)
 		return nil
 	})
-	if g.kernel != nil {
-		var e event.Event
-		parts.Go(func() error {
-			return g.kernel.Run(ctx, func(a activity.Activity) {
-				a.Event(&e, time.Now())
-				g.spool.Add(&e)
+	if agent.kernel != nil {
+		var kernelEvent event.Event
+		group.Go(func() error {
+			return agent.kernel.Run(ctx, func(a activity.Activity) {
+				a.Event(&kernelEvent, time.Now())
+				agent.spool.Add(&kernelEvent)
 			})
 		})
 	}
-	if len(g.Inputs) > 0 {
-		parts.Go(func() error { return forwardInputs(ctx, g.Inputs, g.spool, g.Data, g.Logger) })
+	if len(agent.Inputs) > 0 {
+		group.Go(func() error { return forwardInputs(ctx, agent.Inputs, agent.spool, agent.Data, agent.Logger) })
 	}
-	g.Logger.Info("the agent has started", "host", g.state.Name, "site", g.state.Site, "hears", g.condition().Hears,
-		"allows", g.Allow)
-	if slices.Contains(g.Allow, protocol.DoPatch) && g.Patches == (software.Origin{}) {
-		g.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
+	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site, "hears", agent.condition().Hears,
+		"allows", agent.Allow)
+	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
+		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
 	}
-	g.checkInLoop(ctx)
-	return errors.Join(parts.Wait(), g.spool.Close())
+	agent.checkInLoop(ctx)
+	return errors.Join(group.Wait(), agent.spool.Close())
 }
 
 func (e *enrolledAgent) path(name string) string { return filepath.Join(e.Data, name) }
@@ -206,8 +206,8 @@ func (e *enrolledAgent) call(
 ) error {
 	nodes := slices.Concat(e.state.Nodes, e.state.Sisters)
 	addr := nodes[e.nodeIndex%len(nodes)]
-	if open := e.isolation.current().Nodes; len(open) > 0 { // DNS is unreachable while the host is isolated
-		addr = open[e.nodeIndex%len(open)].String()
+	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // DNS is unreachable while the host is isolated
+		addr = reachable[e.nodeIndex%len(reachable)].String()
 	}
 	hello.Host = e.state.Name
 	return e.Dial.call(ctx, e.state.Home, e.key, addr, hello, exchange)

@@ -109,15 +109,15 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 		return "", err
 	}
 	defer f.Close()
-	sum := gmcrypto.NewSM3()
-	have, err := io.Copy(sum, f)
+	hash := gmcrypto.NewSM3()
+	have, err := io.Copy(hash, f)
 	if err != nil {
 		return "", err
 	}
 	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: have}, func(conn net.Conn, _ protocol.Welcome) (err error) {
 		for left := o.File.Size - have; left > 0 && err == nil; left -= chunkBytes {
 			if err = pace(ctx, e.limiter, chunkBytes); err == nil {
-				_, err = io.CopyN(io.MultiWriter(f, sum), conn, min(left, chunkBytes))
+				_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(left, chunkBytes))
 			}
 		}
 		return err
@@ -125,7 +125,7 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	if err != nil {
 		return "", fmt.Errorf("fetch %s: %w; %w", o.Name, err, errRetryLater)
 	}
-	if [32]byte(sum.Sum(nil)) != o.File.Digest {
+	if [32]byte(hash.Sum(nil)) != o.File.Digest {
 		return "", errors.New("the file is not the one that the order names")
 	}
 	return path, nil

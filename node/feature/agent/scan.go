@@ -80,13 +80,13 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 }
 
 func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
-	f := &e.files
+	saved := &e.files
 	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.System, e.Watch))
-	index, changes, err := integrity.Scan(ctx, e.System, e.Watch, f.Index)
+	index, changes, err := integrity.Scan(ctx, e.System, e.Watch, saved.Index)
 	if err != nil {
 		return err
 	}
-	upgraded := !maps.Equal(versions, f.Versions)
+	upgraded := !maps.Equal(versions, saved.Versions)
 	var owners map[string]string
 	if upgraded {
 		var paths []string
@@ -96,18 +96,18 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 		owners, err = software.Find(e.System).Owners(ctx, paths)
 	}
 	for _, c := range changes {
-		if name := owners[c.Path]; versions[name] != f.Versions[name] {
+		if name := owners[c.Path]; versions[name] != saved.Versions[name] {
 			c.Package = name
-		} else if slices.Contains(e.Allow, protocol.Samples) && len(f.Samples) < protocol.ListMax &&
+		} else if slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax &&
 			isProgram(c.Path, index.Files[c.Path]) {
-			f.Samples = append(f.Samples, c.Path)
+			saved.Samples = append(saved.Samples, c.Path)
 		}
-		f.add(c)
+		saved.add(c)
 	}
-	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, f.Index.Patterns)
-	f.Index, f.Versions = index, versions
+	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
+	saved.Index, saved.Versions = index, versions
 	if changed {
-		return errors.Join(err, saveJSON(e.path(fileStateFile), f))
+		return errors.Join(err, saveJSON(e.path(fileStateFile), saved))
 	}
 	return err
 }
