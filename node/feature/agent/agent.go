@@ -62,6 +62,7 @@ func Run(ctx context.Context, cfg Config) error {
 	return forwardInputs(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
 }
 
+// openLink opens a transport that trusts only the nodes of home, and presents a self-signed certificate for key.
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
@@ -150,6 +151,7 @@ func (u *uplink) send(ctx context.Context) (err error) {
 		}
 	}
 	conn := u.conn
+	// A deadline in the past interrupts blocked I/O when ctx ends.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	if err := pace(ctx, u.limiter, len(u.packed)); err != nil {
 		return err

@@ -39,12 +39,14 @@ type Home struct {
 // state is the agent's persistent state, stored in stateFile.
 type state struct {
 	Home
-	Name      string            `json:"name"`
-	Nodes     []string          `json:"nodes"`             // as given at enrolment
-	Sisters   []string          `json:"sisters,omitempty"` // the site's current list of its nodes
+	Name    string   `json:"name"`
+	Nodes   []string `json:"nodes"`             // as given at enrolment
+	Sisters []string `json:"sisters,omitempty"` // the site's current list of its nodes
+	// Baseline is the YAML text of the site's own configuration checks.
 	Baseline  string            `json:"baseline,omitempty"`
 	Libraries map[string]string `json:"libraries,omitempty"` // installed version of each signature library, by name
-	Done      []completedOrder  `json:"done,omitempty"`
+	// Done holds the most recent orders, so that none is executed twice.
+	Done []completedOrder `json:"done,omitempty"`
 }
 
 // Dial opens a stream to a node, authenticated with key.
@@ -100,8 +102,7 @@ func (d Dial) call(
 	return exchange(conn, welcome)
 }
 
-// Enrol creates a key in the directory data, and registers it under the given host name at the token's site. It is safe
-// to retry.
+// Enrol creates a key in dataDir, and registers it under the given host name at the token's site. It is safe to retry.
 func Enrol(ctx context.Context, dial Dial, dataDir, name string, token protocol.Token) error {
 	if err := durable.EnsureDir(dataDir, 0o700); err != nil {
 		return err

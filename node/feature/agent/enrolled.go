@@ -84,7 +84,7 @@ const (
 )
 
 // enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders, in turn. The
-// others only fill the spool and maintain the isolation.
+// others only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
 type enrolledAgent struct {
 	Options
 	state      state
@@ -236,12 +236,14 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	if answer.Order != nil {
 		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
 	}
+	// Check in again at once if there is an outcome to report, a rescan is due, or the key has changed.
 	if e.outcome != nil || e.lastScan.IsZero() || answer.Renewed {
 		return minRetryDelay, nil
 	}
 	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
 }
 
+// condition returns the agent's own status. Hears names the source of kernel activity.
 func (e *enrolledAgent) condition() protocol.Condition {
 	c := protocol.Condition{
 		Version:   e.Version,
@@ -269,6 +271,7 @@ func (e *enrolledAgent) buildReport(nonce string, w protocol.Welcome) *protocol.
 		Nonce: nonce, Condition: e.condition(), Digest: e.digest, Baseline: protocol.Digest(e.state.Baseline),
 		Changes: e.files.Changes, Untold: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
 	}
+	// Send the findings only if the site's digest of them differs.
 	if e.digest != "" && e.digest != w.Findings {
 		r.Findings = &e.findings
 	}
@@ -317,6 +320,7 @@ func (e *enrolledAgent) useNextKey() error {
 	return nil
 }
 
+// uploadEvents sends the spool's segments, oldest first. It removes each one after the node's one-byte acknowledgement.
 func (e *enrolledAgent) uploadEvents(ctx context.Context, conn net.Conn) error {
 	for began := time.Now(); time.Since(began) < maxEventUploadTime; {
 		batches, more, err := e.spool.Oldest()

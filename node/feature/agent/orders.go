@@ -78,6 +78,7 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 		return err
 	}
 	defer func() {
+		// The installation changes the host, so force a new scan.
 		e.collector.InvalidateCache()
 		e.lastScan = time.Time{}
 	}()
@@ -98,6 +99,7 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	const chunkBytes = 64 << 10
 	dir := e.path(downloadsDir)
 	path := filepath.Join(dir, o.File.String())
+	// There is no partial download of this file. Discard any other, and start afresh.
 	if _, err := os.Stat(path); err != nil {
 		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700),
 			durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {

@@ -32,6 +32,7 @@ func (f *fileState) add(c integrity.Change) {
 	switch explained := slices.IndexFunc(f.Changes, func(o integrity.Change) bool { return o.Package != "" }); {
 	case len(f.Changes) < protocol.ListMax:
 		f.Changes = append(f.Changes, c)
+	// The queue is full and this change is explained, so it is dropped.
 	case c.Package != "":
 	case explained >= 0:
 		f.Changes[explained] = c
@@ -79,6 +80,9 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	return errors.Join(err, e.scanFiles(ctx, versions))
 }
 
+// scanFiles queues the file changes since the last scan. versions maps each package to its installed versions. A change
+// to a file of a package whose version has changed is attributed to that package. Other changed programs are queued as
+// samples, if the owner allows it.
 func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
 	saved := &e.files
 	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.System, e.Watch))
