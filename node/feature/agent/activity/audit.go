@@ -83,7 +83,7 @@ type pendingCalls map[string]*pendingCall
 
 type pendingCall struct {
 	Activity
-	connects, started bool
+	isConnect, hasArguments bool
 }
 
 // add processes a record of the form "audit(TIME:SERIAL): pairs". If the record completes an Activity, add returns it.
@@ -105,13 +105,13 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 			c.setField(key, value)
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
 			if isContinuation := strings.HasSuffix(key, "]") &&
-				!strings.HasSuffix(key, "[0]"); c.started && !isContinuation {
+				!strings.HasSuffix(key, "[0]"); c.hasArguments && !isContinuation {
 				c.Command += " "
 			}
 			c.Command += unquote(value)
 			c.Command = c.Command[:min(len(c.Command), commandMax)]
-			c.started = true
-		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.connects:
+			c.hasArguments = true
+		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.isConnect:
 			c.To = socketAddress([]byte(unquote(value)))
 		}
 	}
@@ -119,7 +119,7 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		return Activity{}, false
 	}
 	delete(pending, stamp)
-	return c.Activity, c.started || c.To.IsValid()
+	return c.Activity, c.hasArguments || c.To.IsValid()
 }
 
 func (c *pendingCall) setField(key, value string) {
@@ -139,7 +139,7 @@ func (c *pendingCall) setField(key, value string) {
 	case "exe":
 		c.Executable = unquote(value)
 	case "key":
-		c.connects = strings.Contains(unquote(value), connectKey)
+		c.isConnect = strings.Contains(unquote(value), connectKey)
 	}
 }
 

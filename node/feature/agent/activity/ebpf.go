@@ -31,12 +31,12 @@ type ebpfSource struct {
 }
 
 func openEBPF() (Source, error) {
-	p := &ebpfSource{}
-	if err := p.load(); err != nil {
-		p.close()
+	source := &ebpfSource{}
+	if err := source.load(); err != nil {
+		source.close()
 		return nil, fmt.Errorf("load eBPF programs: %w", err)
 	}
-	return p, nil
+	return source, nil
 }
 
 func (s *ebpfSource) load() error {
@@ -118,20 +118,20 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 	}
 }
 
-func decode(r []byte) Activity {
-	number := func(at int) uint32 { return binary.NativeEndian.Uint32(r[at:]) }
-	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(r[atName:][:nameBytes])}
-	if len(r) == connectBytes {
-		to := netip.AddrFrom4([4]byte(r[atIPv4:]))
-		if binary.NativeEndian.Uint16(r[atFamily:]) == unix.AF_INET6 {
-			to = netip.AddrFrom16([16]byte(r[atIPv6:])).Unmap()
+func decode(record []byte) Activity {
+	number := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
+	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(record[atName:][:nameBytes])}
+	if len(record) == connectBytes {
+		to := netip.AddrFrom4([4]byte(record[atIPv4:]))
+		if binary.NativeEndian.Uint16(record[atFamily:]) == unix.AF_INET6 {
+			to = netip.AddrFrom16([16]byte(record[atIPv6:])).Unmap()
 		}
-		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(r[atPort:]))
+		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(record[atPort:]))
 		return a
 	}
 	a.Parent = number(atParent)
-	a.ParentName = unix.ByteSliceToString(r[atParentName:][:nameBytes])
-	a.Executable = unix.ByteSliceToString(r[atFile:atArguments])
-	a.Command = strings.TrimSpace(strings.ReplaceAll(string(r[atArguments:][:number(atLength)]), "\x00", " "))
+	a.ParentName = unix.ByteSliceToString(record[atParentName:][:nameBytes])
+	a.Executable = unix.ByteSliceToString(record[atFile:atArguments])
+	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[atArguments:][:number(atLength)]), "\x00", " "))
 	return a
 }
