@@ -69,6 +69,7 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 		case err != nil:
 			return fmt.Errorf("read from the audit subsystem: %w", err)
 		case n > unix.NLMSG_HDRLEN:
+			// The record type is at offset 4 of the netlink header.
 			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]),
 				string(message[unix.NLMSG_HDRLEN:n])); complete {
 				handle(act)
@@ -103,6 +104,7 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		switch key, value, _ := strings.Cut(pair, "="); {
 		case kind == unix.AUDIT_SYSCALL:
 			c.setField(key, value)
+		// Arguments arrive as a0, a1 and so on. A long one is split into a1[0], a1[1] and so on, after an a1_len.
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
 			if isContinuation := strings.HasSuffix(key, "]") &&
 				!strings.HasSuffix(key, "[0]"); c.hasArguments && !isContinuation {

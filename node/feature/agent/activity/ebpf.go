@@ -24,7 +24,8 @@ const ringBytes = 512 << 10 // about 380 records
 
 // ebpfSource reads the records that two eBPF programs write to a ring buffer.
 type ebpfSource struct {
-	ring    *ringbuf.Reader
+	ring *ringbuf.Reader
+	// missed holds one counter, of the records for which the ring buffer had no room.
 	missed  *ebpf.Map
 	lost    atomic.Uint64
 	closers []io.Closer
@@ -118,6 +119,7 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 	}
 }
 
+// decode parses a ring buffer record. Its size distinguishes a connection from a process start.
 func decode(record []byte) Activity {
 	number := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
 	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(record[atName:][:nameBytes])}

@@ -14,8 +14,10 @@ import (
 const (
 	atPID, atUID, atName, nameBytes = 0, 4, 8, 16
 
+	// These are the remaining fields of a connect record.
 	atFamily, atPort, atIPv4, atIPv6, connectBytes = 24, 26, 28, 32, 48
 
+	// These are the remaining fields of an exec record. atLength holds the length of the arguments.
 	atParent, atLength, atParentName, atFile, atArguments = 24, 28, 32, 48, 304
 	argumentBytes                                         = 1024
 )
@@ -59,14 +61,17 @@ func (a *assembler) exec() asm.Instructions {
 	}
 	return slices.Concat(
 		a.begin(atArguments+argumentBytes),
+		// Copy the parent's PID and name.
 		loadArgument(0), a.loadMember(regObject, "task_struct", "real_parent"), parentID,
 		a.copyMember(atParentName, nameBytes, "task_struct", "comm"),
+		// Copy the path of the executable.
 		loadArgument(2), a.loadMember(regObject, "linux_binprm", "filename"),
 		loadAddress(asm.R1, regRecord, atFile), asm.Instructions{
 			asm.Mov.Imm(asm.R2, atArguments-atFile),
 			asm.Mov.Reg(asm.R3, regObject),
 			asm.FnProbeReadKernelStr.Call(),
 		},
+		// Copy at most argumentBytes of the arguments from user memory.
 		loadArgument(0), a.loadMember(regObject, "task_struct", "mm"),
 		a.loadMember(regScratch, "mm_struct", "arg_end"), a.loadMember(regObject, "mm_struct", "arg_start"),
 		loadAddress(asm.R1, regRecord, atArguments), asm.Instructions{
@@ -84,6 +89,7 @@ func (a *assembler) exec() asm.Instructions {
 // the system call of the connecting process.
 func (a *assembler) connect() asm.Instructions {
 	return slices.Concat(
+		// Exit unless the third argument, the new state, is SYN_SENT.
 		asm.Instructions{asm.LoadMem(asm.R2, asm.R1, 16, asm.DWord), asm.JNE.Imm(asm.R2, unix.BPF_TCP_SYN_SENT, "out")},
 		a.begin(connectBytes), loadArgument(0),
 		a.copyMember(atFamily, 2, "sock_common", "skc_family"), a.copyMember(atPort, 2, "sock_common", "skc_dport"),
