@@ -60,21 +60,21 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	f.StringVar(&cfg.Data, "data", "", "")
 	site := f.String("site", "", "")
 	root := f.String("root", "", "")
-	token := f.String("token-file", "", "")
+	tokenFile := f.String("token-file", "", "")
 	files := f.String("files", "", "")
 	journal := f.Bool("journal", false, "")
 	linkMbps := f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *token == "" || *files == "" && !*journal {
+	if cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *tokenFile == "" || *files == "" && !*journal {
 		return command.Usagef("want --node, --site, --root, --token-file, --data, and --files or --journal")
 	}
 	cfg.Root, err = gmcrypto.ParseFingerprint(*root)
 	if err != nil {
 		return command.Usagef("--root: %v", err)
 	}
-	text, err := os.ReadFile(*token)
+	text, err := os.ReadFile(*tokenFile)
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
@@ -90,15 +90,15 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 
 func agentInputs(files string, journal bool) (inputs []collector.Input, err error) {
 	if files != "" {
-		t := tail.New()
+		tailer := tail.New()
 		for pattern := range strings.SplitSeq(files, ",") {
 			path, err := filepath.Abs(pattern)
 			if err != nil {
 				return nil, fmt.Errorf("find %s: %w", pattern, err)
 			}
-			t.Paths = append(t.Paths, path)
+			tailer.Paths = append(tailer.Paths, path)
 		}
-		inputs = append(inputs, collector.Input{Name: "files", Kind: "file", Run: t})
+		inputs = append(inputs, collector.Input{Name: "files", Kind: "file", Run: tailer})
 	}
 	if journal {
 		inputs = append(inputs, collector.Input{Name: "journal", Kind: "journald", Run: journald.New()})
@@ -204,42 +204,42 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 
 func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	t := agent.Options{
+	opts := agent.Options{
 		Watch:     integrity.DefaultPatterns(),
 		Version:   e.Version,
 		Dial:      agent.DialLink,
 		Firewall:  enforce.Isolator{},
 		AfterScan: resident.Shrink,
 	}
-	f.StringVar(&t.Data, "data", defaultDataDir, "")
-	f.StringVar(&t.System, "system", "/", "")
-	f.StringVar(&t.Libraries, "libraries", "", "")
-	f.BoolVar(&t.Patches.Signed, "patch-signed", false, "")
-	f.StringVar(&t.Patches.Pins, "patch-pins", "", "")
-	f.StringVar(&t.ActivitySource, "hear", activity.Auto, "")
-	f.DurationVar(&t.ScanInterval, "every", time.Minute, "")
-	f.Var((*command.List)(&t.Allow), "allow", "")
-	f.Var((*command.List)(&t.Watch), "watch", "")
+	f.StringVar(&opts.Data, "data", defaultDataDir, "")
+	f.StringVar(&opts.System, "system", "/", "")
+	f.StringVar(&opts.Libraries, "libraries", "", "")
+	f.BoolVar(&opts.Patches.Signed, "patch-signed", false, "")
+	f.StringVar(&opts.Patches.Pins, "patch-pins", "", "")
+	f.StringVar(&opts.ActivitySource, "hear", activity.Auto, "")
+	f.DurationVar(&opts.ScanInterval, "every", time.Minute, "")
+	f.Var((*command.List)(&opts.Allow), "allow", "")
+	f.Var((*command.List)(&opts.Watch), "watch", "")
 	files := f.String("files", "", "")
 	journal := f.Bool("journal", false, "")
 	linkMbps := f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if err := t.Check(); err != nil {
+	if err := opts.Check(); err != nil {
 		return command.Usagef("%v", err)
 	}
-	t.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
-	t.Inputs, err = agentInputs(*files, *journal)
+	opts.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
+	opts.Inputs, err = agentInputs(*files, *journal)
 	if err != nil {
 		return err
 	}
-	t.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
+	opts.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
 	if err != nil {
 		return err
 	}
 	setMemoryLimit()
 	runtime.GOMAXPROCS(1) // never use more than one of the host's cores
 	debug.SetGCPercent(30)
-	return agent.RunEnrolled(ctx, t)
+	return agent.RunEnrolled(ctx, opts)
 }
