@@ -27,7 +27,8 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// These are the shares of its host's resources that an agent may use, from LD/T 6.1.
+// These are the shares of its host's resources that an agent may use, as set by section 6.1 of the LD/T industry
+// standard.
 const (
 	maxMemoryPercent    = 5
 	maxBandwidthPercent = 10

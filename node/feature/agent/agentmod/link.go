@@ -14,9 +14,9 @@ const defaultLinkMbps = 100
 func uploadRate(linkMbps int, sysClassNet fs.FS) int {
 	if linkMbps <= 0 {
 		linkMbps = 0
-		devices, _ := fs.Glob(sysClassNet, "*/device") // bridges and tunnels have none
+		devices, _ := fs.Glob(sysClassNet, "*/device") // Bridges and tunnels have no device entry, so they are skipped.
 		for _, device := range devices {
-			// fails for an interface that is down
+			// The read fails for an interface that is down, which is then skipped.
 			text, _ := fs.ReadFile(sysClassNet, strings.TrimSuffix(device, "device")+"speed")
 			if speed, _ := strconv.Atoi(strings.TrimSpace(string(text))); speed > 0 &&
 				(linkMbps == 0 || speed < linkMbps) {
