@@ -39,20 +39,20 @@ type Result struct {
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
-		p := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
-		for _, pattern := range p.Files {
-			found, _ := filepath.Glob(p.root + pattern) // Compile has validated the pattern
-			p.paths = append(p.paths, found[:min(len(found), filesMax-len(p.paths))]...)
+		check := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
+		for _, pattern := range check.Files {
+			found, _ := filepath.Glob(check.root + pattern) // Compile has validated the pattern
+			check.paths = append(check.paths, found[:min(len(found), filesMax-len(check.paths))]...)
 		}
-		switch passed, found, err := p.run(programs); {
-		case len(p.Files) > 0 && len(p.paths) == 0:
-			results[i] = Result{p.ID, Absent, ""}
+		switch passed, found, err := check.run(programs); {
+		case len(check.Files) > 0 && len(check.paths) == 0:
+			results[i] = Result{check.ID, Absent, ""}
 		case err != nil:
-			results[i] = Result{p.ID, Unreadable, err.Error()}
+			results[i] = Result{check.ID, Unreadable, err.Error()}
 		case passed:
-			results[i] = Result{p.ID, Passed, found}
+			results[i] = Result{check.ID, Passed, found}
 		default:
-			results[i] = Result{p.ID, Failed, found}
+			results[i] = Result{check.ID, Failed, found}
 		}
 	}
 	return results
