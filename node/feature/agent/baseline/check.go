@@ -39,7 +39,8 @@ type Check struct {
 	Severity string `json:"severity" yaml:"severity" enum:"low,medium,high,critical"`
 	Title    Words  `json:"title" yaml:"title"`
 	Fix      string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
-	Own      bool   `json:"own,omitempty" yaml:"-"`
+	// Own marks a check that the site has defined, as opposed to a shipped one.
+	Own bool `json:"own,omitempty" yaml:"-"`
 
 	Files   []string `json:"-" yaml:"files"` // glob patterns; if none matches, the check does not apply
 	Setting *Setting `json:"-" yaml:"setting"`
@@ -56,11 +57,12 @@ type Check struct {
 
 // Setting describes a "key value" or "key = value" line, and its permitted values.
 type Setting struct {
-	Key     string   `yaml:"key"`    // if empty, the whole line is the value
-	First   bool     `yaml:"first"`  // the first occurrence wins, not the last
-	Until   string   `yaml:"until"`  // the key at which a file's general part ends
-	Blocks  string   `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
-	Default string   `yaml:"default"`
+	Key     string `yaml:"key"`    // if empty, the whole line is the value
+	First   bool   `yaml:"first"`  // the first occurrence wins, not the last
+	Until   string `yaml:"until"`  // the key at which a file's general part ends
+	Blocks  string `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
+	Default string `yaml:"default"`
+	// Is lists the permitted values. Alternatively, Between gives an inclusive numeric range.
 	Is      []string `yaml:"is"`
 	Between []int64  `yaml:"between"`
 }
@@ -157,6 +159,7 @@ func (c *Check) compile() (err error) {
 	if err != nil {
 		return fmt.Errorf("mode %q is not like \"640\"", c.Mode)
 	}
+	// At most one of Has and Lacks is set.
 	c.pattern, err = regexp.Compile(c.Has + c.Lacks)
 	if err == nil && c.Except != "" {
 		c.except, err = regexp.Compile(c.Except)

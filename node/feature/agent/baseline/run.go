@@ -102,6 +102,7 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 	if found == "" && c.Has != "" && len(c.paths) > 0 {
 		return false, fmt.Sprintf("the required line is missing from %s", c.paths[0][len(c.root):]), err
 	}
+	// A Has check passes if a line matched, and a Lacks check passes if none did.
 	return (found != "") == (c.Has != ""), found, err
 }
 
@@ -122,6 +123,8 @@ type block struct {
 	assignment
 }
 
+// checkSetting finds the effective value of a setting and reports whether it is allowed. A value in a block of
+// overrides, such as Match in sshd_config, must be allowed too. A "Match all" block replaces the general value.
 func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	s := c.Setting
 	general := assignment{value: s.Default}
@@ -129,6 +132,7 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	err = c.eachLine(func(where, line string) bool {
 		words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) })
 		file := where[:strings.LastIndexByte(where, ':')]
+		// Without a key, insert an empty one, so that the line's first word becomes the value.
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}
@@ -207,6 +211,7 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 // isWorldReadable reports whether every user can read a file and traverse the directories above it.
 func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
+	// The file needs the read bit for others, and each directory above it the execute bit.
 	for need := os.FileMode(0o004); err == nil && path != c.root &&
 		path != "/"; path, need = filepath.Dir(path), 0o001 {
 		if info, err := os.Stat(path); err != nil || info.Mode()&need == 0 {
