@@ -121,9 +121,9 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	}
 	for _, pattern := range patterns {
 		patternFiles = old.count(pattern)
-		tops, err := filepath.Glob(root + pattern)
-		for i := 0; err == nil && i < len(tops); i++ {
-			err = filepath.WalkDir(tops[i], scanEntry)
+		matches, err := filepath.Glob(root + pattern)
+		for i := 0; err == nil && i < len(matches); i++ {
+			err = filepath.WalkDir(matches[i], scanEntry)
 		}
 		if err != nil {
 			return old, nil, fmt.Errorf("look at %s: %w", pattern, err)
@@ -146,8 +146,8 @@ func CheckPatternsMatch(root string, patterns []string) error {
 		if slices.Contains(DefaultPatterns(), pattern) {
 			continue
 		}
-		tops, _ := filepath.Glob(strings.TrimSuffix(root, "/") + pattern) // Scan reports a bad pattern
-		if !slices.ContainsFunc(tops, func(path string) bool { return !linksToDirectory(path) }) {
+		matches, _ := filepath.Glob(strings.TrimSuffix(root, "/") + pattern) // Scan reports a bad pattern
+		if !slices.ContainsFunc(matches, func(path string) bool { return !linksToDirectory(path) }) {
 			unmatched = append(unmatched, pattern)
 		}
 	}
