@@ -19,7 +19,8 @@ import (
 
 const (
 	filesMax = 20_000
-	// kept for patterns with few files, so that flooding one directory cannot hide new files elsewhere
+	// The last reservedSlots of the index are only for patterns with at most smallPatternMax files, so that flooding
+	// one directory cannot hide new files elsewhere.
 	reservedSlots   = filesMax / 10
 	smallPatternMax = filesMax / 5
 	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
@@ -55,7 +56,8 @@ type Index struct {
 	Left     int // files beyond the limit, which are not monitored
 }
 
-// Change is a difference between two scans.
+// Change is a difference between two scans. What is "rights" if only the mode or the owner changed. Package names the
+// upgraded package that explains the change, if there is one.
 type Change struct {
 	Path    string    `json:"path"`
 	What    string    `json:"what" doc:"added, removed, content or rights"`
@@ -166,6 +168,7 @@ func linksToDirectory(path string) bool {
 
 // count is how many files a pattern covers.
 func (i Index) count(pattern string) (n int) {
+	// The part before the first wildcard is a cheap filter.
 	literal := pattern[:strings.IndexAny(pattern+"*", `*?[\`)]
 	for name := range i.Files {
 		if strings.HasPrefix(name, literal) && covers([]string{pattern}, name) {
@@ -197,6 +200,7 @@ func covers(patterns []string, name string) bool {
 	return false
 }
 
+// inspectFile returns the current state of a file. It reuses the previous digest if the ctime is unchanged.
 func inspectFile(path string, previous File, now time.Time) (current File, exists bool) {
 	var st syscall.Stat_t
 	if syscall.Lstat(path, &st) != nil {
