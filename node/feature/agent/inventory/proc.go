@@ -107,14 +107,14 @@ func (c *Collector) listeningSockets() map[string]Port {
 	sockets := map[string]Port{}
 	for table, state := range map[string]string{"tcp": "0A", "tcp6": "0A", "udp": "07", "udp6": "07"} {
 		eachLine(filepath.Join(c.Proc, "net", table), func(line []byte) {
-			f := bytes.Fields(line)
-			if len(f) < 10 || string(f[3]) != state {
+			fields := bytes.Fields(line)
+			if len(fields) < 10 || string(fields[3]) != state {
 				return
 			}
-			at := socketAddress(string(f[1]))
+			local := socketAddress(string(fields[1]))
 			transport := table[:3]
-			if at.IsValid() && !at.Addr().IsLoopback() && (transport == "tcp" || at.Port() < ephemeralFirst) {
-				sockets["socket:["+string(f[9])+"]"] = Port{at.Port(), transport}
+			if local.IsValid() && !local.Addr().IsLoopback() && (transport == "tcp" || local.Port() < ephemeralFirst) {
+				sockets["socket:["+string(fields[9])+"]"] = Port{local.Port(), transport}
 			}
 		})
 	}
