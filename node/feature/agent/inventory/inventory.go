@@ -29,7 +29,9 @@ type Inventory struct {
 	Programs  []Program          `json:"programs,omitempty" maxItems:"500"`
 }
 
-// Program represents all processes of one executable.
+// Program represents all processes of one executable. Ports lists its externally reachable listening ports, and
+// Packages the packages whose code it has loaded. Stale lists those of the packages that were replaced on disk after it
+// started.
 type Program struct {
 	Path     string   `json:"path"`
 	Ports    []Port   `json:"ports,omitempty" doc:"where others can reach it"`

@@ -65,6 +65,7 @@ func (c *Collector) scanProcesses() map[string]*processes {
 			continue // a container's files are not those of the host's packages
 		}
 		eachLine(filepath.Join(dir, "maps"), func(line []byte) {
+			// The permissions "xp" mark a private executable mapping. The file's path begins at the first slash.
 			if at := bytes.IndexByte(line, '/'); at > 0 && bytes.Contains(line[:at], []byte("xp ")) {
 				if file, replaced, underRoot := c.pathUnderRoot(string(line[at:])); underRoot {
 					p.code[file] = p.code[file] || replaced
@@ -105,8 +106,10 @@ func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) 
 // /proc/PID/fd.
 func (c *Collector) listeningSockets() map[string]Port {
 	sockets := map[string]Port{}
+	// In /proc/net, state 0A is a listening TCP socket, and 07 is an unconnected UDP socket.
 	for table, state := range map[string]string{"tcp": "0A", "tcp6": "0A", "udp": "07", "udp6": "07"} {
 		eachLine(filepath.Join(c.Proc, "net", table), func(line []byte) {
+			// Field 1 is the local address, field 3 the state and field 9 the inode.
 			fields := bytes.Fields(line)
 			if len(fields) < 10 || string(fields[3]) != state {
 				return
