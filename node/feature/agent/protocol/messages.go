@@ -46,14 +46,17 @@ type SignatureFile struct {
 
 // Condition is the status of the agent itself.
 type Condition struct {
-	Version   string   `json:"version"`
-	Allows    []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
-	Hears     string   `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
-	Watched   int      `json:"watched" doc:"files"`
-	Unwatched int      `json:"unwatched,omitempty" doc:"files beyond the bound"`
-	Dropped   uint64   `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
-	Faults    []string `json:"faults,omitempty" maxItems:"8"`
-	Isolated  bool     `json:"isolated,omitempty" doc:"as its kernel says"`
+	Version string   `json:"version"`
+	Allows  []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
+	// Hears names the source from which the agent learns of process starts and connections.
+	Hears     string `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
+	Watched   int    `json:"watched" doc:"files"`
+	Unwatched int    `json:"unwatched,omitempty" doc:"files beyond the bound"`
+	Dropped   uint64 `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
+	// Faults lists the agent's current errors.
+	Faults []string `json:"faults,omitempty" maxItems:"8"`
+	// Isolated reports whether the host's firewall currently enforces a network isolation.
+	Isolated bool `json:"isolated,omitempty" doc:"as its kernel says"`
 }
 
 // Report is the status that a host sends at a check-in.
@@ -87,13 +90,15 @@ type Outcome struct {
 // Answer is the site's reply to a Report.
 type Answer struct {
 	// the report was accepted; false if the host's key has expired
-	Taken    bool                 `json:"taken"`
-	Renewed  bool                 `json:"renewed,omitempty"` // the site has registered Report.NextKey
-	Order    *Signed              `json:"order,omitempty"`
-	Baseline *string              `json:"baseline,omitempty"`
-	Next     time.Duration        `json:"next"`
-	Root     gmcrypto.Fingerprint `json:"root"` // the newest root of the tree
-	Nodes    []string             `json:"nodes,omitempty"`
+	Taken   bool    `json:"taken"`
+	Renewed bool    `json:"renewed,omitempty"` // the site has registered Report.NextKey
+	Order   *Signed `json:"order,omitempty"`
+	// Baseline, if not nil, replaces the host's copy of the site's own checks.
+	Baseline *string `json:"baseline,omitempty"`
+	// Next is the delay until the next check-in.
+	Next  time.Duration        `json:"next"`
+	Root  gmcrypto.Fingerprint `json:"root"` // the newest root of the tree
+	Nodes []string             `json:"nodes,omitempty"`
 }
 
 // Digest returns a short hash of the JSON encoding of a message or a string.

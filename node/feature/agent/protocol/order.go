@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These are all the actions that a site can order. None carries a command to execute.
+// These are all the actions that a site can order: isolate the host from the network, release it again, upgrade a
+// package, and install a signature library for the host's scanner. None carries a command to execute.
 const (
 	DoIsolate = "isolate"
 	DoRelease = "release"
@@ -19,7 +20,8 @@ const (
 	DoLibrary = "library"
 )
 
-// Samples is a permission that is granted like an order. It lets the agent send programs that appear on the host.
+// Samples lets the agent send programs that appear on the host to the site. The host's owner grants it with --allow,
+// like the actions above, but it is never a value of Order.Do.
 const Samples = "samples"
 
 // IsolationMax is how long one order may isolate a host.
@@ -34,10 +36,12 @@ type Order struct {
 	Nonce string `json:"nonce"` // nonce of the report that it answers; prevents replay without relying on clocks
 	Do    string `json:"do"`
 
-	Decided time.Time      `json:"decided,omitzero"` // when the isolation that this order starts or ends was decided
-	For     time.Duration  `json:"for,omitempty"`
-	Allow   []netip.Prefix `json:"allow,omitempty"`
+	Decided time.Time `json:"decided,omitzero"` // when the isolation that this order starts or ends was decided
+	// For is the duration of an isolation, and Allow lists the networks that stay reachable during it.
+	For   time.Duration  `json:"for,omitempty"`
+	Allow []netip.Prefix `json:"allow,omitempty"`
 
+	// Name, Version and File describe the package of DoPatch or the library of DoLibrary.
 	Name    string   `json:"name,omitempty"`
 	Version string   `json:"version,omitempty"`
 	File    blob.Ref `json:"file,omitzero"`
