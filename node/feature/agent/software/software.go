@@ -204,7 +204,7 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 
 // runCommand runs a command and calls line for each line of its output. On failure, the error includes the end of the
 // command's stderr.
-func runCommand(ctx context.Context, command []string, line func([]byte)) error {
+func runCommand(ctx context.Context, command []string, onLine func([]byte)) error {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive"}
 	cmd.WaitDelay = 10 * time.Second // a service started by the package may keep the pipes open
@@ -217,7 +217,7 @@ func runCommand(ctx context.Context, command []string, line func([]byte)) error 
 		_ = in.Close() // never fails
 	}()
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		line(lines.Bytes())
+		onLine(lines.Bytes())
 	}
 	_, _ = io.Copy(io.Discard, out) // drain the rest if a line was too long
 	if err := <-ended; err != nil && (cmd.ProcessState == nil || !cmd.ProcessState.Success()) {

@@ -7,13 +7,13 @@ import (
 
 // Compare orders two versions of the form [epoch:]version[-release] as the package manager does.
 func (f Format) Compare(a, b string) int {
-	part := compareDeb
+	comparePart := compareDeb
 	if f == RPM {
-		part = compareRPM
+		comparePart = compareRPM
 	}
 	epochA, versionA, releaseA := splitVersion(a)
 	epochB, versionB, releaseB := splitVersion(b)
-	return cmp.Or(compareNumbers(epochA, epochB), part(versionA, versionB), part(releaseA, releaseB))
+	return cmp.Or(compareNumbers(epochA, epochB), comparePart(versionA, versionB), comparePart(releaseA, releaseB))
 }
 
 func splitVersion(s string) (epoch, version, release string) {
@@ -60,10 +60,10 @@ func compareDeb(a, b string) int {
 		}
 		return int(s[i]) + 256
 	}
-	other := func(c byte) bool { return !isDigit(c) }
+	nonDigit := func(c byte) bool { return !isDigit(c) }
 	for a != "" || b != "" {
-		x := cutRun(&a, other)
-		y := cutRun(&b, other)
+		x := cutRun(&a, nonDigit)
+		y := cutRun(&b, nonDigit)
 		for i := range max(len(x), len(y)) {
 			if c := cmp.Compare(weight(x, i), weight(y, i)); c != 0 {
 				return c
