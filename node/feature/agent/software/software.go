@@ -99,6 +99,8 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 	return list, err
 }
 
+// queryPackages runs a command that prints a name, version and architecture per line. It skips packages whose dpkg
+// status, in the last field, says that they are not installed.
 func queryPackages(ctx context.Context, command ...string) (list []Package, err error) {
 	err = runCommand(ctx, command, func(line []byte) {
 		if f := strings.Fields(string(line)); len(f) >= 3 && f[len(f)-1] != "config-files" &&
@@ -202,7 +204,7 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	return runCommand(ctx, install, func([]byte) {})
 }
 
-// runCommand runs a command and calls line for each line of its output. On failure, the error includes the end of the
+// runCommand runs a command and calls onLine for each line of its output. On failure, the error includes the end of the
 // command's stderr.
 func runCommand(ctx context.Context, command []string, onLine func([]byte)) error {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)

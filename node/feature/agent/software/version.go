@@ -78,6 +78,7 @@ func compareDeb(a, b string) int {
 
 // compareRPM follows rpm-version(7): separators do not count, and segments of different kinds sort by kind.
 func compareRPM(a, b string) int {
+	// The kinds of segment, in ascending order.
 	const tilde, end, caret, word, number = 0, 1, 2, 3, 4
 	next := func(s *string) (kind int, segment string) {
 		cutRun(s, func(c byte) bool { return !isDigit(c) && !isLetter(c) && c != '~' && c != '^' })
