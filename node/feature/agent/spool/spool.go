@@ -26,13 +26,13 @@ type Spool struct {
 	dir      string
 	maxBytes int64
 
-	mu           sync.Mutex
-	segments     []segment
-	open         *os.File // the last segment, or nil if it is closed
-	size         int64
-	pending      event.Batch
-	packed, text []byte
-	dropped      uint64
+	mu              sync.Mutex
+	segments        []segment
+	open            *os.File // the last segment, or nil if it is closed
+	size            int64
+	pending         event.Batch
+	packed, scratch []byte
+	dropped         uint64
 }
 
 type segment struct{ number, size int64 }
@@ -53,7 +53,9 @@ func Open(dir string, maxBytes int64) (*Spool, error) {
 	return s, err
 }
 
-func (s *Spool) path(g segment) string { return filepath.Join(s.dir, fmt.Sprintf("%016d", g.number)) }
+func (s *Spool) path(seg segment) string {
+	return filepath.Join(s.dir, fmt.Sprintf("%016d", seg.number))
+}
 
 // Add queues an event without waiting for space. If the spool is full, the event is dropped.
 func (s *Spool) Add(e *event.Event) {
@@ -114,7 +116,7 @@ func (s *Spool) write(b *event.Batch) (err error) {
 		s.segments = append(s.segments, next)
 	}
 	last := &s.segments[len(s.segments)-1]
-	s.packed, s.text = agent.AppendEvents(s.packed[:0], s.text, b)
+	s.packed, s.scratch = agent.AppendEvents(s.packed[:0], s.scratch, b)
 	if _, err := s.open.WriteAt(s.packed, last.size); err != nil {
 		return errors.Join(err, s.open.Truncate(last.size))
 	}
