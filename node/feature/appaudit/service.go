@@ -55,6 +55,7 @@ type Service struct {
 
 // New returns a Service without descriptions.
 func New(cfg Config) *Service {
+	// There is one key per day and system for each of three nodes.
 	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
 	return &Service{
 		cfg: cfg, started: make(chan struct{}),

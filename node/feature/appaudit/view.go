@@ -15,7 +15,8 @@ import (
 // ErrUnknown means that a system is neither described here nor reported by a site below.
 var ErrUnknown = errors.New("no such business system")
 
-// System summarises one business system of one site over a number of days.
+// System summarises one business system of one site over a number of days. Acts counts the user actions, and Last is
+// the time of the latest, or zero if there was none. Rows counts the data rows read, of which Sensitive were sensitive.
 type System struct {
 	Site      identity.Site `json:"site"`
 	Name      string        `json:"name"`
@@ -47,6 +48,7 @@ func (s *System) add(d *business.Day) {
 // Graph shows which accounts or roles read which resources in one system.
 type Graph struct {
 	System
+	// Named reports whether Uses names accounts. For a site below, it names only roles.
 	Named bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
 	Hours []int64        `json:"hours" doc:"acts by the hour of the day, in Beijing"`
 	Uses  []business.Use `json:"uses" doc:"most rows first"`
