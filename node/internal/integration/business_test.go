@@ -143,9 +143,9 @@ func TestALeakIsTraced(t *testing.T) {
 	} {
 		var archive bytes.Buffer
 		err := appauditmod.TraceEvidence(ctx, below.Client, appauditmod.TraceEvidenceRequest{
-			Query: alerts["bulk-export"],
-			Why:   "case 7",
-			Clear: plain,
+			Query:    alerts["bulk-export"],
+			Why:      "case 7",
+			Unmasked: plain,
 		}, &archive)
 		r, wrong := bag.Verify(archive.Bytes(), &root)
 		if err := errors.Join(err, wrong); err != nil {

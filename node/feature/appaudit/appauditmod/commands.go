@@ -92,28 +92,28 @@ func businessCheckCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := business.Read(f.Args[0], body)
-			if err != nil || len(list) == 0 {
+			systems, err := business.Read(f.Args[0], body)
+			if err != nil || len(systems) == 0 {
 				return cmp.Or(err, fmt.Errorf("%s describes no system", f.Args[0]))
 			}
-			shipped, err := activeplan.Open("")
+			builtinPlan, err := activeplan.Open("")
 			if err != nil {
 				return err
 			}
 			progress := e.Progress()
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
-			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().IsWorkday}, f.Args[1:], columns)
+			result, err := trial.Try(ctx, systems, business.Site{Worked: builtinPlan.Calendar().IsWorkday}, f.Args[1:], columns)
 			progress.Done()
-			printReadErrors(e, t.Notes)
+			printReadErrors(e, result.Notes)
 			if err != nil {
 				return err
 			}
 			f.Rows("")
-			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(list), t.Events, t.Acts, len(t.Findings))
-			if len(t.Findings) == 0 {
+			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts, len(result.Findings))
+			if len(result.Findings) == 0 {
 				return nil
 			}
-			return command.PrintAll(f, t.Findings, []string{"time", "check", "source", "about", "why…"},
+			return command.PrintAll(f, result.Findings, []string{"time", "check", "source", "about", "why…"},
 				func(x behavior.Finding) []any {
 					return []any{
 						command.FormatTime(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why),
@@ -202,7 +202,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				f.StringVar(to, name, "", "")
 			}
 			f.Alias("reason", "why")
-			f.BoolVar(&r.Clear, "clear", false, "")
+			f.BoolVar(&r.Unmasked, "clear", false, "")
 			last := f.Duration("last", 7*24*time.Hour, "")
 			out := f.String("out", "", "")
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
@@ -212,7 +212,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if (r.Alert == "") == (r.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
-			if (*out == "") != (r.Why == "") || r.Clear && *out == "" {
+			if (*out == "") != (r.Why == "") || r.Unmasked && *out == "" {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}
 			c, err := f.Client()

@@ -22,11 +22,11 @@ const (
 // TraceEvidenceRequest asks for a trace as a signed package.
 type TraceEvidenceRequest struct {
 	trace.Query
-	Why   string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
-	Clear bool   `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
+	Why      string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
+	Unmasked bool   `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
 }
 
-func businessRoutes(s *api.Router, apps *Module) {
+func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
 	type Span struct {
 		Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
@@ -36,29 +36,29 @@ func businessRoutes(s *api.Router, apps *Module) {
 		Name string `path:"name" maxLength:"48"`
 		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
 	}
-	o := api.Operation{
+	op := api.Operation{
 		Method:  "GET",
 		Path:    RouteBusinessSystems,
 		ID:      "business-systems",
 		Need:    user.RightAlerts,
 		Summary: "Business systems of this site and those below",
 	}
-	api.Handle(s, tag, o, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
-		return apps.Systems(ctx, in.Days)
+	api.Handle(router, tag, op, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
+		return m.Systems(ctx, in.Days)
 	})
 
-	o = api.Operation{
+	op = api.Operation{
 		Method:  "GET",
 		Path:    RouteBusinessSystem,
 		ID:      "business-graph",
 		Need:    user.RightAlerts,
 		Summary: "Who read what in one system",
 	}
-	api.Handle(s, tag, o, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
-		return apps.Graph(ctx, in.Site, in.Name, in.Days)
+	api.Handle(router, tag, op, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
+		return m.Graph(ctx, in.Site, in.Name, in.Days)
 	})
 
-	o = api.Operation{
+	op = api.Operation{
 		Method:   "POST",
 		Path:     RouteTrace,
 		ID:       "trace",
@@ -66,15 +66,15 @@ func businessRoutes(s *api.Router, apps *Module) {
 		Need:     user.RightAlerts,
 		Summary:  "Follow an alert or a clue to session, person and machine",
 	}
-	api.Handle(s, tag, o, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
-		return apps.Trace(ctx, in.Body)
+	api.Handle(router, tag, op, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
+		return m.Trace(ctx, in.Body)
 	})
 
 	type archive struct {
 		Type string `header:"Content-Type"`
 		Body []byte
 	}
-	o = api.Operation{
+	op = api.Operation{
 		Method:           "POST",
 		Path:             RouteTraceEvidence,
 		ID:               "trace-evidence",
@@ -85,11 +85,11 @@ func businessRoutes(s *api.Router, apps *Module) {
 		Summary:          "A trace with its events as a signed ZIP archive",
 		Description:      "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
-	huma.Register(s.Huma, o.Describe(tag),
+	huma.Register(router.Huma, op.Describe(tag),
 		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
-			file, err := apps.Evidence(ctx, in.Body)
+			file, err := m.Evidence(ctx, in.Body)
 			if err != nil {
-				return nil, s.Problem(ctx, o.ID, err)
+				return nil, router.Problem(ctx, op.ID, err)
 			}
 			return &archive{"application/zip", file}, nil
 		})

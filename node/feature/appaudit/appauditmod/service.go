@@ -175,8 +175,8 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 			return rows, page.Complete && !page.Truncated, err
 		},
 		Person: func(system, account string) (name, unit string) {
-			if who := directory.ByLogin(system, account); who != nil {
-				return who.Name, directory.UnitName(who.Unit)
+			if person := directory.ByLogin(system, account); person != nil {
+				return person.Name, directory.UnitName(person.Unit)
 			}
 			return "", ""
 		},
@@ -192,11 +192,11 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 // Evidence returns a signed package of a trace and its events. The package's digest is recorded in the audit log before
 // the package is returned.
 func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, error) {
-	if r.Clear && !api.CallerOf(ctx).May(user.RightRaw) {
+	if r.Unmasked && !api.CallerOf(ctx).May(user.RightRaw) {
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked evidence requires the permission %q, which none of your roles has", user.RightRaw)
 	}
-	t, a, err := m.trace(ctx, r.Query)
+	t, sourceAlert, err := m.trace(ctx, r.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -205,20 +205,20 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 			"no stored event matches: cannot create an evidence package")
 	}
 	var mask func(trace.Row) trace.Row
-	how := "in clear"
-	if rules := m.masking.Exports(); !r.Clear {
-		how, mask = "masked", rules.Map
+	maskingState := "in clear"
+	if rules := m.masking.Exports(); !r.Unmasked {
+		maskingState, mask = "masked", rules.Map
 		t.MaskFields(func(field event.Name, text string) string { return masking.MaskField(rules, field, text) })
 	}
 	files, err := t.Files(mask)
-	if a != nil && err == nil {
-		if !r.Clear { // the trace identifies the person, as far as the export rules allow
-			a.Entity = ""
-			a.Line = ""
-			a.SrcIP = ""
-			a.Roles = triage.Roles{Outcome: a.Outcome}
+	if sourceAlert != nil && err == nil {
+		if !r.Unmasked { // the trace identifies the person, as far as the export rules allow
+			sourceAlert.Entity = ""
+			sourceAlert.Line = ""
+			sourceAlert.SrcIP = ""
+			sourceAlert.Roles = triage.Roles{Outcome: sourceAlert.Outcome}
 		}
-		files["alert.json"], err = json.MarshalIndent(a, "", "  ")
+		files["alert.json"], err = json.MarshalIndent(sourceAlert, "", "  ")
 	}
 	if err != nil {
 		return nil, err
@@ -229,7 +229,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 		return nil, err
 	}
 	if err := m.Disclose(ctx, digest.String(),
-		fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, how), r.Why); err != nil {
+		fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, maskingState), r.Why); err != nil {
 		return nil, err
 	}
 	return archive, nil
