@@ -108,6 +108,7 @@ func businessCheckCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// The output is a list, even if it is empty and nothing is printed.
 			f.Rows("")
 			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts, len(result.Findings))
 			if len(result.Findings) == 0 {
@@ -212,6 +213,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if (r.Alert == "") == (r.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
+			// --out and --reason go together, and --clear needs them.
 			if (*out == "") != (r.Why == "") || r.Unmasked && *out == "" {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}

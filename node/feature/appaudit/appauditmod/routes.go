@@ -22,18 +22,22 @@ const (
 // TraceEvidenceRequest asks for a trace as a signed package.
 type TraceEvidenceRequest struct {
 	trace.Query
-	Why      string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
-	Unmasked bool   `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
+	// Why is the reason for the export. It is recorded in the package and in the audit log.
+	Why string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
+	// Unmasked leaves names and numbers in clear text. It requires the permission user.RightRaw.
+	Unmasked bool `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
 }
 
 func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
 	type Span struct {
+		// Days is the number of days to cover, including today.
 		Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
 	}
 	type systemParams struct {
 		Span
 		Name string `path:"name" maxLength:"48"`
+		// Site defaults to this site.
 		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
 	}
 	op := api.Operation{
@@ -85,6 +89,8 @@ func businessRoutes(router *api.Router, m *Module) {
 		Summary:          "A trace with its events as a signed ZIP archive",
 		Description:      "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
+	// The site's rules may require an approval for this call. The response is only for the requester, who then repeats
+	// the call once it is approved (RequesterRepeats).
 	huma.Register(router.Huma, op.Describe(tag),
 		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
 			file, err := m.Evidence(ctx, in.Body)

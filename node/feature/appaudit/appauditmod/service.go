@@ -42,7 +42,7 @@ func (m *Module) openBusiness() {
 		File:         filepath.Join(m.Config.Data, "business"),
 		Sealer:       m.Cred.Sealer,
 		Logger:       m.Log.With("part", "business"),
-		// on failure, the damaged file is overwritten later
+		// A damaged file is moved aside. If that fails, the file is overwritten later.
 		Damaged: func() { _ = m.Inventory.PutAside("business") },
 		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
@@ -108,6 +108,7 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
 	m.search.AuditSearch(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
+		// The account may be given in the encrypted form that displayMasker shows, so decrypt it.
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuery(ctx, q, time.Now())
 	} else if a, err = m.alert(ctx, q.Alert); err == nil {
@@ -137,6 +138,7 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 	return a, nil
 }
 
+// leadOf extracts the starting point of a trace from an alert: its system, time, addresses and last event.
 func leadOf(a *api.Alert) trace.AlertLead {
 	l := trace.AlertLead{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
 	for i, end := range []string{a.SrcIP, a.DestIP} {
@@ -148,6 +150,7 @@ func leadOf(a *api.Alert) trace.AlertLead {
 	return l
 }
 
+// tracer returns a Tracer that reads this site's events and directory with the caller's rights.
 func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 	directory, err := m.dispatch.Service.Directory.View()
 	if err != nil {
@@ -212,7 +215,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	files, err := t.Files(mask)
 	if sourceAlert != nil && err == nil {
-		if !r.Unmasked { // the trace identifies the person, as far as the export rules allow
+		if !r.Unmasked { // Remove the fields that identify the person. The trace identifies them, as far as the export rules allow.
 			sourceAlert.Entity = ""
 			sourceAlert.Line = ""
 			sourceAlert.SrcIP = ""
