@@ -22,26 +22,26 @@ const (
 func splitSessions(actions []action) (sessions [][]action) {
 	byID := map[string]int{}
 	byAddress := map[netip.Addr]int{}
-	for _, d := range actions {
-		i, known := byID[d.Session]
-		if at, seen := byAddress[d.Address]; !known && seen {
-			last := &sessions[at][len(sessions[at])-1]
-			startsNew := d.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
-				d.At.Sub(last.At) > sessionIdleTimeout
-			i = at
-			known = !startsNew && (d.Session == "" || last.Session == "")
+	for _, act := range actions {
+		i, known := byID[act.Session]
+		if lastIndex, seen := byAddress[act.Address]; !known && seen {
+			last := &sessions[lastIndex][len(sessions[lastIndex])-1]
+			startsNew := act.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
+				act.At.Sub(last.At) > sessionIdleTimeout
+			i = lastIndex
+			known = !startsNew && (act.Session == "" || last.Session == "")
 			if known {
-				d.Session = cmp.Or(d.Session, last.Session)
+				act.Session = cmp.Or(act.Session, last.Session)
 			}
 		}
 		if !known {
 			i = len(sessions)
 			sessions = append(sessions, nil)
 		}
-		sessions[i] = append(sessions[i], d)
-		byAddress[d.Address] = i
-		if d.Session != "" {
-			byID[d.Session] = i
+		sessions[i] = append(sessions[i], act)
+		byAddress[act.Address] = i
+		if act.Session != "" {
+			byID[act.Session] = i
 		}
 	}
 	return sessions
@@ -74,7 +74,7 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		To:       last.At,
 		Acts:     len(actions),
 		Rows:     rowsRead(actions),
-		Inferred: !slices.ContainsFunc(actions, func(d action) bool { return d.isSeed && !d.inferred }),
+		Inferred: !slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred }),
 		Machines: []*Machine{},
 	}
 	if s.ID != last.Session {
@@ -84,27 +84,27 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		s.Person, s.Unit = t.Person(t.system.Name, s.Account)
 	}
 	var export *action // the largest export
-	for i, d := range actions {
-		s.Role = cmp.Or(s.Role, d.Role)
-		s.Person = cmp.Or(s.Person, d.row["user.full_name"])
-		t.addStep(s, d, false)
-		if d.Address.IsValid() &&
-			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == d.Address.String() }) {
+	for i, act := range actions {
+		s.Role = cmp.Or(s.Role, act.Role)
+		s.Person = cmp.Or(s.Person, act.row["user.full_name"])
+		t.addStep(s, act, false)
+		if act.Address.IsValid() &&
+			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
-				s.Machines = append(s.Machines, t.identifyMachine(ctx, d))
+				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
 			}
 		}
-		if d.Verb == business.Export && d.Reads() && !d.Database && (export == nil || d.Rows > export.Rows) {
+		if act.Verb == business.Export && act.Reads() && !act.Database && (export == nil || act.Rows > export.Rows) {
 			export = &actions[i]
 		}
 	}
 	if export != nil {
-		for _, d := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
+		for _, act := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
 			export.At.Add(simultaneousWindow)) {
-			if d.Reads() && d.isProgram() &&
-				(d.Rows > 1 && d.Rows == export.Rows || d.Whole && (!d.Counted || !export.Counted)) {
-				t.addStep(s, d, true)
+			if act.Reads() && act.isProgram() &&
+				(act.Rows > 1 && act.Rows == export.Rows || act.Whole && (!act.Counted || !export.Counted)) {
+				t.addStep(s, act, true)
 			}
 		}
 	}
@@ -121,49 +121,49 @@ func shortID(id string) string {
 	return id
 }
 
-func (t *traceBuilder) addStep(s *Session, d action, inferred bool) {
-	t.trace.rows[idOf(d.row)] = d.row
-	i := slices.IndexFunc(s.Steps, func(x Step) bool {
-		return x.Verb == d.Verb && x.Resource == d.Resource && x.Table == d.Database && x.Refused == d.Refused
+func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
+	t.trace.rows[idOf(act.row)] = act.row
+	i := slices.IndexFunc(s.Steps, func(step Step) bool {
+		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database && step.Refused == act.Refused
 	})
-	if i < 0 && len(s.Steps) >= stepsMax && (!d.isSeed || len(s.Steps) >= 2*stepsMax) {
+	if i < 0 && len(s.Steps) >= stepsMax && (!act.isSeed || len(s.Steps) >= 2*stepsMax) {
 		t.addGapIf(true, Cut)
 		return
 	}
 	if i < 0 {
 		i = len(s.Steps)
 		s.Steps = append(s.Steps, Step{
-			At:       d.At,
-			Event:    idOf(d.row),
-			Store:    d.store,
-			Verb:     d.Verb,
-			Resource: d.Resource,
-			Table:    d.Database,
-			Refused:  d.Refused,
+			At:       act.At,
+			Event:    idOf(act.row),
+			Store:    act.store,
+			Verb:     act.Verb,
+			Resource: act.Resource,
+			Table:    act.Database,
+			Refused:  act.Refused,
 		})
 	}
 	x := &s.Steps[i]
 	x.Acts = x.Acts + 1
-	x.Rows = x.Rows + d.Rows
-	x.Asked = x.Asked || d.isSeed
+	x.Rows = x.Rows + act.Rows
+	x.IsSeed = x.IsSeed || act.isSeed
 	x.Inferred = inferred
 }
 
 // identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
 // reassigned later.
-func (t *traceBuilder) identifyMachine(ctx context.Context, d action) *Machine {
+func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine {
 	m := &Machine{
-		Address: d.Address.String(),
-		Host:    d.row["fengsui.db.client_host"],
-		Agent:   cmp.Or(d.row["user_agent.original"], d.row["fengsui.db.client"]),
+		Address: act.Address.String(),
+		Host:    act.row["fengsui.db.client_host"],
+		Agent:   cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
 	}
-	m.Asset, m.Place = t.Machine(d.Address)
+	m.Asset, m.Place = t.Machine(act.Address)
 	granted := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
-		d.Address)
+		act.Address)
 	var lease Row
 	for _, store := range []string{logStore, trafficStore} {
 		if rows, _ := t.search(ctx, Search{
-			store, granted, d.At.Add(-2 * week), d.At.Add(time.Second), 1,
+			store, granted, act.At.Add(-2 * week), act.At.Add(time.Second), 1,
 		}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
 			lease, m.Leased = rows[0], timeOf(rows[0])
 		}
@@ -173,6 +173,6 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, d action) *Machine {
 		m.MAC = cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
 		t.trace.rows[idOf(lease)] = lease
 	}
-	t.addGapIf(m.Host+m.MAC+m.Asset == "" && !d.isProgram(), NoMachine)
+	t.addGapIf(m.Host+m.MAC+m.Asset == "" && !act.isProgram(), NoMachine)
 	return m
 }

@@ -86,7 +86,7 @@ type Step struct {
 	Resource string        `json:"resource"`
 	Table    bool          `json:"table,omitempty"`
 	Refused  bool          `json:"refused,omitempty"`
-	Asked    bool          `json:"asked,omitempty" doc:"the question led here"`
+	IsSeed   bool          `json:"asked,omitempty" doc:"the question led here"`
 	Inferred bool          `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
 	Acts     int           `json:"acts"`
 	Rows     int64         `json:"rows"`
@@ -171,12 +171,12 @@ func (t *Trace) Report(translate func(string) string) string {
 				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place,
 				m.Agent)
 		}
-		for _, x := range s.Steps {
-			line(beijing.Format(x.At, time.TimeOnly),
-				textIf(x.Asked, "▶ ")+translate(string(x.Verb))+" "+textIf(x.Table, translate("table "))+x.Resource,
-				textIf(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)),
-				textIf(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
-				textIf(x.Refused, translate("refused")), textIf(x.Inferred, translate("inferred")))
+		for _, step := range s.Steps {
+			line(beijing.Format(step.At, time.TimeOnly),
+				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+step.Resource,
+				textIf(step.Acts > 1, fmt.Sprintf(translate("%d times"), step.Acts)),
+				textIf(step.Rows > 0, fmt.Sprintf(translate("%d rows"), step.Rows)),
+				textIf(step.Refused, translate("refused")), textIf(step.Inferred, translate("inferred")))
 		}
 	}
 	for _, g := range t.Gaps {

@@ -74,24 +74,24 @@ type Tracer struct {
 }
 
 // FromAlert traces the activity that caused an alert.
-func (t *Tracer) FromAlert(ctx context.Context, l AlertLead) (*Trace, error) {
+func (t *Tracer) FromAlert(ctx context.Context, lead AlertLead) (*Trace, error) {
 	i := slices.IndexFunc(t.Systems, func(s *business.System) bool {
-		return s.Name == l.System || l.System == "" && slices.ContainsFunc(l.Ends[:], s.Serves)
+		return s.Name == lead.System || lead.System == "" && slices.ContainsFunc(lead.Ends[:], s.Serves)
 	})
 	if i < 0 {
 		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrNothingToTrace)
 	}
-	w := t.newBuilder(t.Systems[i])
+	builder := t.newBuilder(t.Systems[i])
 	var seeds []action
-	if l.Event != "" {
-		seeds = w.find(ctx, fmt.Sprintf("event.id:=%q", l.Event), time.Time{}, time.Time{})
+	if lead.Event != "" {
+		seeds = builder.find(ctx, fmt.Sprintf("event.id:=%q", lead.Event), time.Time{}, time.Time{})
 	}
-	for _, end := range l.Ends {
-		if len(seeds) == 0 && end.IsValid() && !w.system.Serves(end) {
-			seeds = w.findMatching(ctx, "", end, "", l.At.Add(-simultaneousWindow), l.At.Add(simultaneousWindow))
+	for _, end := range lead.Ends {
+		if len(seeds) == 0 && end.IsValid() && !builder.system.Serves(end) {
+			seeds = builder.findMatching(ctx, "", end, "", lead.At.Add(-simultaneousWindow), lead.At.Add(simultaneousWindow))
 		}
 	}
-	return w.follow(ctx, seeds)
+	return builder.follow(ctx, seeds)
 }
 
 // FromQuery traces an account, an address or a clue.
@@ -106,18 +106,18 @@ func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace,
 	case q.Account+q.Address+strings.TrimSpace(q.Clue) == "":
 		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrNothingToTrace)
 	}
-	w := t.newBuilder(s)
-	return w.follow(ctx, w.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue,
+	builder := t.newBuilder(s)
+	return builder.follow(ctx, builder.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue,
 		cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
 }
 
 // traceBuilder builds one trace. It keeps its first error, after which searches return nothing.
 type traceBuilder struct {
 	*Tracer
-	system *business.System
-	trace  *Trace
-	read   int
-	err    error
+	system   *business.System
+	trace    *Trace
+	rowsRead int
+	err      error
 }
 
 // action is a business.Act together with its stored event.
@@ -157,24 +157,24 @@ func (t *traceBuilder) addGapIf(cond bool, g Gap) {
 	}
 }
 
-func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, all bool) {
-	if t.err == nil && t.read < rowsMax {
-		rows, all, t.err = t.Search(ctx, s)
-		t.read += len(rows)
+func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, complete bool) {
+	if t.err == nil && t.rowsRead < rowsMax {
+		rows, complete, t.err = t.Search(ctx, s)
+		t.rowsRead += len(rows)
 	}
-	return rows, all
+	return rows, complete
 }
 
 // find returns the system's actions in the events that match expr.
 func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.Time) (found []action) {
 	var e event.Event
 	for _, store := range []string{logStore, trafficStore} {
-		own := systemFilter(t.system, store)
-		if own == "" {
+		filter := systemFilter(t.system, store)
+		if filter == "" {
 			continue
 		}
-		rows, all := t.search(ctx, Search{store, "(" + own + ") " + expr, since, until, pageRows})
-		t.addGapIf(!all, Cut)
+		rows, complete := t.search(ctx, Search{store, "(" + filter + ") " + expr, since, until, pageRows})
+		t.addGapIf(!complete, Cut)
 		for _, row := range rows {
 			for _, a := range t.system.Acts(nil, eventOf(&e, row)) {
 				found = append(found, action{Act: a, row: row, store: store})
@@ -198,8 +198,8 @@ func (t *traceBuilder) findMatching(
 		expr = "(" + strings.Join(alternatives, " or ") + ")"
 	}
 	expr += textIf(address.IsValid(), fmt.Sprintf(" %q", address)) + textIf(clue != "", fmt.Sprintf(" %q", clue))
-	return slices.DeleteFunc(t.find(ctx, expr, since, until), func(d action) bool {
-		return account != "" && d.Account != account || address.IsValid() && d.Address != address
+	return slices.DeleteFunc(t.find(ctx, expr, since, until), func(act action) bool {
+		return account != "" && act.Account != account || address.IsValid() && act.Address != address
 	})
 }
 
@@ -244,22 +244,24 @@ func eventOf(e *event.Event, row Row) *event.Event {
 // requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
 	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow),
-		seed.At.Add(requestStatementWindow)), func(d action) bool { return d.Account == "" })
-	together := func(d action) bool { return d.At.Sub(seed.At).Abs() <= simultaneousWindow }
-	tests := []func(action) bool{func(d action) bool { return d.Address == seed.Address && together(d) }}
+		seed.At.Add(requestStatementWindow)), func(act action) bool { return act.Account == "" })
+	isSimultaneous := func(act action) bool { return act.At.Sub(seed.At).Abs() <= simultaneousWindow }
+	tests := []func(action) bool{func(act action) bool { return act.Address == seed.Address && isSimultaneous(act) }}
 	if seed.Database {
 		tests = []func(action) bool{
-			func(d action) bool { return seed.Rows > 1 && d.Rows == seed.Rows },
-			func(d action) bool { return seed.Reads() && seed.Whole && d.Reads() && d.Verb == business.Export },
-			func(d action) bool { return together(d) && (d.Reads() == seed.Reads() || seed.Verb == business.Alter) },
+			func(act action) bool { return seed.Rows > 1 && act.Rows == seed.Rows },
+			func(act action) bool { return seed.Reads() && seed.Whole && act.Reads() && act.Verb == business.Export },
+			func(act action) bool {
+				return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
+			},
 		}
 	}
 	var found []action
 	for i := 0; i < len(tests) && found == nil; i++ {
-		for _, d := range requests {
-			d.inferred = true
-			if tests[i](d) {
-				found = append(found, d)
+		for _, act := range requests {
+			act.inferred = true
+			if tests[i](act) {
+				found = append(found, act)
 			}
 		}
 	}
@@ -268,27 +270,27 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 
 // follow builds the trace from the sessions that contain the seeds, the actions that the query matched.
 func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
-	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(d action) bool {
-		return d.Account != "" && (!d.Database || !d.isProgram())
+	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(act action) bool {
+		return act.Account != "" && (!act.Database || !act.isProgram())
 	})
 	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
 		seeds = append(seeds, t.inferRequests(ctx, seed)...)
 	}
 	var actors []string
 	byActor := map[string][]action{}
-	for _, d := range seeds {
-		d.isSeed = true
-		if byActor[d.Actor()] == nil {
-			actors = append(actors, d.Actor())
+	for _, act := range seeds {
+		act.isSeed = true
+		if byActor[act.Actor()] == nil {
+			actors = append(actors, act.Actor())
 		}
-		byActor[d.Actor()] = append(byActor[d.Actor()], d)
+		byActor[act.Actor()] = append(byActor[act.Actor()], act)
 	}
 	var sessions [][]action
 	for _, actor := range actors[:min(len(actors), sessionsMax)] {
 		sessions = append(sessions, splitSessions(t.addSurrounding(ctx, byActor[actor]))...)
 	}
 	sessions = slices.DeleteFunc(sessions, func(s []action) bool {
-		return !slices.ContainsFunc(s, func(d action) bool { return d.isSeed })
+		return !slices.ContainsFunc(s, func(act action) bool { return act.isSeed })
 	})
 	slices.SortStableFunc(sessions, func(a, b []action) int { return cmp.Compare(sessionRank(b), sessionRank(a)) })
 	t.addGapIf(len(sessions) == 0, NoEvents)
@@ -318,7 +320,7 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 	if !first.isProgram() && first.Actor() != "" {
 		more := t.findMatching(ctx, first.Account, first.Address, "", first.At.Add(-sessionSearchWindow),
 			last.At.Add(sessionSearchWindow))
-		seeds = append(seeds, slices.DeleteFunc(more, func(d action) bool { return d.Account != first.Account })...)
+		seeds = append(seeds, slices.DeleteFunc(more, func(act action) bool { return act.Account != first.Account })...)
 	}
 	slices.SortStableFunc(seeds, inOrder)
 	return slices.CompactFunc(seeds, func(a, b action) bool { return inOrder(a, b) == 0 })
