@@ -24,6 +24,8 @@ func splitSessions(actions []action) (sessions [][]action) {
 	byAddress := map[netip.Addr]int{}
 	for _, act := range actions {
 		i, known := byID[act.Session]
+		// Without a known session ID, continue the latest session from the same address. A login, a logout, a long
+		// pause or a different ID starts a new one.
 		if lastIndex, seen := byAddress[act.Address]; !known && seen {
 			last := &sessions[lastIndex][len(sessions[lastIndex])-1]
 			startsNew := act.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
@@ -56,6 +58,7 @@ func rowsRead(actions []action) (rows int64) {
 	return rows
 }
 
+// sessionRank ranks a session by the rows that it read. Programs and anonymous sessions rank last.
 func sessionRank(actions []action) int64 {
 	if actions[0].isProgram() || actions[0].Account == "" {
 		return -1
@@ -63,6 +66,7 @@ func sessionRank(actions []action) int64 {
 	return rowsRead(actions)
 }
 
+// buildSession summarizes the actions of one session. A seed is an action that the trace started from.
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
 	first := actions[0]
 	last := actions[len(actions)-1]
@@ -99,6 +103,8 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 			export = &actions[i]
 		}
 	}
+	// Add the database statements that probably served the export: a program's reads at that time that returned as many
+	// rows, or that read a whole table when a row count is unknown.
 	if export != nil {
 		for _, act := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
 			export.At.Add(simultaneousWindow)) {
@@ -121,11 +127,14 @@ func shortID(id string) string {
 	return id
 }
 
+// addStep counts an action in the step with the same verb, resource and outcome, and adds that step if it is new.
+// inferred means that the action was linked to the session only by time and row count.
 func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 	t.trace.rows[idOf(act.row)] = act.row
 	i := slices.IndexFunc(s.Steps, func(step Step) bool {
 		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database && step.Refused == act.Refused
 	})
+	// Seeds may exceed the limit, up to twice as many steps.
 	if i < 0 && len(s.Steps) >= stepsMax && (!act.isSeed || len(s.Steps) >= 2*stepsMax) {
 		t.addGapIf(true, Cut)
 		return

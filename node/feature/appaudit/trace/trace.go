@@ -21,11 +21,13 @@ type Row = map[string]string
 
 // Trace is the result of tracing.
 type Trace struct {
-	System   string     `json:"system"`
-	Title    string     `json:"title"`
+	System string `json:"system"`
+	Title  string `json:"title"`
+	// Sessions lists the sessions of people before those of programs, and those that read the most rows first.
 	Sessions []*Session `json:"sessions" doc:"those of people first, and of them who read most"`
 	Gaps     []Gap      `json:"gaps" enum:"events,cut,person,machine"`
-	Events   int        `json:"events" doc:"how many it rests on"`
+	// Events is the number of events that the trace is based on.
+	Events int `json:"events" doc:"how many it rests on"`
 
 	rows       map[string]Row  // the supporting events, by ID
 	sessionIDs map[string]bool // the full IDs of the sessions
@@ -51,12 +53,14 @@ var gapMessages = map[Gap]string{
 
 // Session is one period of activity of one account.
 type Session struct {
-	ID       string     `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
-	Account  string     `json:"account,omitempty"`
-	Role     string     `json:"role,omitempty"`
-	Program  bool       `json:"program,omitempty"`
-	Person   string     `json:"person,omitempty"`
-	Unit     string     `json:"unit,omitempty"`
+	// ID is the beginning of the system's own session ID. If it is empty, the actions were grouped by address and time.
+	ID      string `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
+	Account string `json:"account,omitempty"`
+	Role    string `json:"role,omitempty"`
+	Program bool   `json:"program,omitempty"`
+	Person  string `json:"person,omitempty"`
+	Unit    string `json:"unit,omitempty"`
+	// Inferred means that only time and row count link the session to the trace's starting point.
 	Inferred bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
 	From     time.Time  `json:"from"`
 	To       time.Time  `json:"to"`
@@ -79,6 +83,7 @@ type Machine struct {
 
 // Step aggregates the similar actions of a session.
 type Step struct {
+	// At and Event are the time and the event.id of the first action.
 	At       time.Time     `json:"at" doc:"of the first"`
 	Event    string        `json:"event" doc:"its event.id"`
 	Store    string        `json:"store"`
@@ -86,10 +91,11 @@ type Step struct {
 	Resource string        `json:"resource"`
 	Table    bool          `json:"table,omitempty"`
 	Refused  bool          `json:"refused,omitempty"`
-	IsSeed   bool          `json:"asked,omitempty" doc:"the question led here"`
-	Inferred bool          `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
-	Acts     int           `json:"acts"`
-	Rows     int64         `json:"rows"`
+	// IsSeed means that the step contains an action that the trace started from.
+	IsSeed   bool  `json:"asked,omitempty" doc:"the question led here"`
+	Inferred bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
+	Acts     int   `json:"acts"`
+	Rows     int64 `json:"rows"`
 }
 
 // MaskFields replaces each value that came from an event or the directory with the result of mask, which is given the

@@ -25,11 +25,12 @@ const (
 	pageRows          = 5000
 	rowsMax           = 50_000 // rows read for one trace
 	sessionsMax       = 20
-	maxAnonymousSeeds = 5 // actions without a user for which one is inferred
+	maxAnonymousSeeds = 5 // seeds without a user for which one is inferred; a seed is an action that a trace starts from
 
 	week                = 7 * 24 * time.Hour
 	sessionSearchWindow = 12 * time.Hour // how long a session may extend before and after its seeds
-	// between a request and its statement: a request is logged when it ends, a statement when it begins
+	// requestStatementWindow is the longest time between a request and its database statement. A request is logged when
+	// it ends, and a statement when it begins.
 	requestStatementWindow = 30 * time.Second
 	simultaneousWindow     = 2 * time.Second
 )
@@ -40,13 +41,14 @@ var ErrNothingToTrace = errors.New("nothing to trace")
 // Query gives the starting point of a trace: an alert, or the actions in a system that match all given values of
 // account, address and clue.
 type Query struct {
-	Alert   string    `json:"alert,omitempty" maxLength:"32"`
-	System  string    `json:"system,omitempty" maxLength:"48"`
-	Account string    `json:"account,omitempty" maxLength:"96"`
-	Address string    `json:"address,omitempty" maxLength:"45"`
-	Clue    string    `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
-	Since   time.Time `json:"since,omitzero" doc:"a week before until, without it"`
-	Until   time.Time `json:"until,omitzero"`
+	Alert   string `json:"alert,omitempty" maxLength:"32"`
+	System  string `json:"system,omitempty" maxLength:"48"`
+	Account string `json:"account,omitempty" maxLength:"96"`
+	Address string `json:"address,omitempty" maxLength:"45"`
+	Clue    string `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
+	// Since defaults to a week before Until.
+	Since time.Time `json:"since,omitzero" doc:"a week before until, without it"`
+	Until time.Time `json:"until,omitzero"`
 }
 
 // AlertLead holds the details of an alert from which a trace starts.
@@ -86,6 +88,7 @@ func (t *Tracer) FromAlert(ctx context.Context, lead AlertLead) (*Trace, error) 
 	if lead.Event != "" {
 		seeds = builder.find(ctx, fmt.Sprintf("event.id:=%q", lead.Event), time.Time{}, time.Time{})
 	}
+	// If the alert's event gives no seeds, use the actions of its client address at that time.
 	for _, end := range lead.Ends {
 		if len(seeds) == 0 && end.IsValid() && !builder.system.Serves(end) {
 			seeds = builder.findMatching(ctx, "", end, "", lead.At.Add(-simultaneousWindow), lead.At.Add(simultaneousWindow))
@@ -226,6 +229,7 @@ func systemFilter(s *business.System, store string) string {
 	return strings.Join(alternatives, " or ")
 }
 
+// eventOf fills e from a stored row, in which lists are JSON arrays, and returns e.
 func eventOf(e *event.Event, row Row) *event.Event {
 	e.Reset(row["event.dataset"], timeOf(row))
 	e.Class = event.ClassLog
@@ -270,6 +274,7 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 
 // follow builds the trace from the sessions that contain the seeds, the actions that the query matched.
 func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
+	// A seed is anonymous if it has no account, or only a program's database account.
 	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(act action) bool {
 		return act.Account != "" && (!act.Database || !act.isProgram())
 	})
@@ -314,6 +319,7 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 	}
 	first := slices.MinFunc(seeds, inOrder)
 	last := slices.MaxFunc(seeds, inOrder)
+	// Search by account if there is one, and otherwise by address.
 	if first.Account != "" {
 		first.Address = netip.Addr{}
 	}
