@@ -75,12 +75,12 @@ func (p *player) readExport(path string) ([]byte, error) {
 	if len(head) == headBytes {
 		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
-	object := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
-	if object && bytes.Contains(head, []byte("\n{")) || !object && !hasTableExtension(path) && !p.isTable(lines) {
+	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
+	if isJSONObject && bytes.Contains(head, []byte("\n{")) || !isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
-	if err == nil && checkSize(data) != nil && (object || !p.isTable(lines)) {
+	if err == nil && checkSize(data) != nil && (isJSONObject || !p.isTable(lines)) {
 		return nil, nil
 	}
 	return data, cmp.Or(err, checkSize(data))
@@ -165,7 +165,7 @@ func (p *player) playTable(
 		}
 		e.Reset(business.KindRecord, time.Time{})
 		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
-			if key, named := p.columns[heading]; !named || key != "" {
+			if key, mapped := p.columns[heading]; !mapped || key != "" {
 				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
 			}
 		}

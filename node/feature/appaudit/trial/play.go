@@ -23,10 +23,10 @@ import (
 )
 
 const (
-	seenMax      = 1000    // field names that are remembered
-	listedMax    = 40      // field names listed in a message
-	lookaheadMax = 1000    // events read to detect a log's order
-	sortedMax    = 500_000 // events of a file that needs sorting
+	fieldNamesMax = 1000    // field names that are remembered
+	listedMax     = 40      // field names listed in a message
+	lookaheadMax  = 1000    // events read to detect a log's order
+	sortedMax     = 500_000 // events of a file that needs sorting
 )
 
 // player replays files as events, the events of each file oldest first.
@@ -91,7 +91,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	var records, acts, undated int
 	var names []string
 	began := time.Now().UnixNano()
-	order := sorter{sink: sink}
+	sorted := sorter{sink: sink}
 	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
@@ -112,9 +112,9 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 				return
 			}
 		}
-		order.add(e)
+		sorted.add(e)
 	}
-	exported, headings, err := p.playExport(path, func(e *event.Event) { order.mustSort = true; emit(e) })
+	exported, headings, err := p.playExport(path, func(e *event.Event) { sorted.mustSort = true; emit(e) })
 	if !exported && err == nil {
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
@@ -125,8 +125,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	if err != nil {
 		return err
 	}
-	order.flush()
-	if order.overflowed {
+	sorted.flush()
+	if sorted.overflowed {
 		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
 	}
 	if len(headings) > 0 && (exported || acts == 0) {
@@ -147,7 +147,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 }
 
 func addName(names []string, name string) []string {
-	if len(names) < seenMax && !slices.Contains(names, name) {
+	if len(names) < fieldNamesMax && !slices.Contains(names, name) {
 		return append(names, strings.Clone(name))
 	}
 	return names
@@ -188,7 +188,7 @@ func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 
 // parseTime parses a time that may be split over two columns. Without an offset it is Beijing time.
 func parseTime(date, clock string) (time.Time, error) {
-	var first error
+	var firstErr error
 	for _, text := range []string{clock, date + " " + clock, date} {
 		text = strings.TrimSpace(text)
 		if text == "" {
@@ -205,12 +205,12 @@ func parseTime(date, clock string) (time.Time, error) {
 			logs.China()); size == len(text) && !isAmbiguousDate(text) {
 			return at, nil
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	if first == nil {
-		_, first = document.ParseDate("", logs.China())
+	if firstErr == nil {
+		_, firstErr = document.ParseDate("", logs.China())
 	}
-	return time.Time{}, first
+	return time.Time{}, firstErr
 }
 
 // isAmbiguousDate reports whether text is a date like 01/02/2026, in which day and month cannot be told apart.
@@ -258,12 +258,12 @@ func (s *sorter) add(e *event.Event) {
 }
 
 func (s *sorter) detectOrder() {
-	back := 0
+	netDescents := 0
 	for i := 1; i < len(s.buffered); i++ {
-		back += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time)
+		netDescents += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time)
 	}
 	s.orderKnown = true
-	s.mustSort = s.mustSort || back > 0
+	s.mustSort = s.mustSort || netDescents > 0
 }
 
 func (s *sorter) flush() {

@@ -27,39 +27,39 @@ type Columns = table.Mapping
 // Try replays logs and captures in sequence. Files do not show which input would have received them, so if there is
 // only one system, they are assumed to belong to it.
 func Try(
-	ctx context.Context, list []*business.System, site business.Site, paths []string, columns Columns,
-) (t Result, err error) {
-	in, err := newPlayer(list, columns)
+	ctx context.Context, systems []*business.System, site business.Site, paths []string, columns Columns,
+) (result Result, err error) {
+	replay, err := newPlayer(systems, columns)
 	if err != nil {
-		return t, err
+		return result, err
 	}
 	var memory business.Memory
-	evaluator := business.NewDetector(list, site, &memory).NewJudge(func(a *alert.Alert) {
-		if len(t.Findings) < findingsMax {
-			t.Findings = append(t.Findings, behavior.FindingOf(a))
+	evaluator := business.NewDetector(systems, site, &memory).NewJudge(func(a *alert.Alert) {
+		if len(result.Findings) < findingsMax {
+			result.Findings = append(result.Findings, behavior.FindingOf(a))
 		}
 	})
-	err = in.play(ctx, paths, func(e *event.Event) {
-		t.Events++
-		if len(list) == 1 && e.Class == event.ClassLog {
-			addNodeFields(e, list[0])
+	err = replay.play(ctx, paths, func(e *event.Event) {
+		result.Events++
+		if len(systems) == 1 && e.Class == event.ClassLog {
+			addNodeFields(e, systems[0])
 		}
 		evaluator.Event(e)
 	})
 	for _, d := range memory.TakeDays() {
 		for _, n := range d.Hours {
-			t.Acts += n
+			result.Acts += n
 		}
 	}
-	t.Notes = in.notes
-	if err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
-		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events belongs to a described system: check logs and servers with `fengsui normalize test auto`",
-			t.Events))
+	result.Notes = replay.notes
+	if err == nil && len(paths) > 0 && result.Acts == 0 && len(result.Findings) == 0 {
+		err = replay.explainNothingUnderstood(fmt.Errorf("none of %d events belongs to a described system: check logs and servers with `fengsui normalize test auto`",
+			result.Events))
 	}
-	if err == nil && len(t.Findings) == findingsMax {
+	if err == nil && len(result.Findings) == findingsMax {
 		err = fmt.Errorf("%d alerts and more: correct the descriptions", findingsMax)
 	}
-	return t, err
+	return result, err
 }
 
 // addNodeFields adds to an event the fields that only a node would have set.
@@ -83,22 +83,22 @@ type Proposal struct {
 
 // Learn proposes a description from logs and captures.
 func Learn(ctx context.Context, name string, paths []string, columns Columns) (p Proposal, err error) {
-	l := learn.New()
-	in, err := newPlayer([]*business.System{l.System()}, columns)
+	learner := learn.New()
+	replay, err := newPlayer([]*business.System{learner.System()}, columns)
 	if err == nil {
-		err = in.play(ctx, paths, l.Event)
+		err = replay.play(ctx, paths, learner.Event)
 	}
-	if err == nil && !in.piped && l.Again() {
-		err = in.play(ctx, paths, l.Event)
+	if err == nil && !replay.piped && learner.Again() {
+		err = replay.play(ctx, paths, learner.Event)
 	}
 	if err != nil {
 		return p, err
 	}
-	p.Polls = l.Polls()
-	p.Notes = in.notes
-	p.Text, err = l.Propose(name)
-	if l.Acts == 0 {
-		err = in.explainNothingUnderstood(err)
+	p.Polls = learner.Polls()
+	p.Notes = replay.notes
+	p.Text, err = learner.Propose(name)
+	if learner.Acts == 0 {
+		err = replay.explainNothingUnderstood(err)
 	}
 	return p, err
 }
