@@ -49,7 +49,7 @@ func (p *player) playExport(path string, emit func(*event.Event)) (played bool, 
 	return played, headings, nil
 }
 
-// readExport returns the content of a file, or nil if it cannot be an export. It does not read all of such a file.
+// readExport returns the content of a file, or nil if the beginning of the file shows that it cannot be an export.
 func (p *player) readExport(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
@@ -60,6 +60,7 @@ func (p *player) readExport(path string) ([]byte, error) {
 	}
 	defer f.Close()
 	var magic [4]byte
+	// These are the signatures of ZIP (.xlsx) and OLE (.xls) files.
 	if n, _ := f.ReadAt(magic[:], 0); string(magic[:n]) == "PK\x03\x04" || string(magic[:n]) == "\xd0\xcf\x11\xe0" {
 		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
 		if err != nil || table.IsWorkbook(data) || hasTableExtension(path) {
@@ -76,10 +77,13 @@ func (p *player) readExport(path string) ([]byte, error) {
 		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
 	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
+	// One JSON object per line is a log, not an export. So is other text with neither a table's extension nor its
+	// headings.
 	if isJSONObject && bytes.Contains(head, []byte("\n{")) || !isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
+	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
 	if err == nil && checkSize(data) != nil && (isJSONObject || !p.isTable(lines)) {
 		return nil, nil
 	}
@@ -165,6 +169,7 @@ func (p *player) playTable(
 		}
 		e.Reset(business.KindRecord, time.Time{})
 		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
+			// A heading that --column maps to "" is left out.
 			if key, mapped := p.columns[heading]; !mapped || key != "" {
 				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
 			}
@@ -205,6 +210,7 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	}
 	var top []string
 	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { top = append(top, string(key)) })
+	// Known field names at the top level mean that data is a single record.
 	if p.areHeadings(top) || root.Exists("event_type") || root.Exists("@timestamp") {
 		return nil
 	}

@@ -103,8 +103,9 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 				names = addName(names, name)
 			}
 		}
-		// a line without a time gets the time at which it was read
+		// A line without a time gets the time at which it was read, so a time within this run is not the event's own.
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
+		// Records from exports already have their time. A record that is understood but has no time is left out.
 		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
 			acts++
 			if !dated {
@@ -195,7 +196,7 @@ func parseTime(date, clock string) (time.Time, error) {
 			continue
 		}
 		d, err := document.ParseDate(text, logs.China())
-		// a whole serial number from a spreadsheet means midnight
+		// Accept a date with a time of day, or a five-digit spreadsheet serial number, which means midnight.
 		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) {
 			return d.Time, nil
 		}
@@ -207,6 +208,7 @@ func parseTime(date, clock string) (time.Time, error) {
 		}
 		firstErr = cmp.Or(firstErr, err)
 	}
+	// Both columns are empty, so return the error for an empty date.
 	if firstErr == nil {
 		_, firstErr = document.ParseDate("", logs.China())
 	}
@@ -257,6 +259,7 @@ func (s *sorter) add(e *event.Event) {
 	}
 }
 
+// detectOrder sets mustSort if time goes backward between the buffered events more often than forward.
 func (s *sorter) detectOrder() {
 	netDescents := 0
 	for i := 1; i < len(s.buffered); i++ {
