@@ -149,20 +149,20 @@ func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
 	return &e
 }
 
-func alertOf(at netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
-	w := changeKinds[t.What]
-	zh := i18n.Printer{Language: i18n.Chinese}.T(w.title)
+func alertOf(addr netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
+	kind := changeKinds[t.What]
+	zh := i18n.Printer{Language: i18n.Chinese}.T(kind.title)
 	port, transport := portOf(t)
 	a := &alert.Alert{
 		Detector:  Detector,
 		Rule:      t.What,
 		Indicator: t.Port,
-		Msg:       describeTurn(w.title, ": ", t),
+		Msg:       describeTurn(kind.title, ": ", t),
 		Class:     "Asset change",
-		Grade:     w.level,
-		Severity:  int(w.level),
+		Grade:     kind.level,
+		Severity:  int(kind.level),
 		Proto:     strings.ToUpper(transport),
-		Dst:       netip.AddrPortFrom(at, port),
+		Dst:       netip.AddrPortFrom(addr, port),
 		Metadata:  map[string][]string{"title_zh": {describeTurn(zh, "：", t)}},
 	}
 	if entry != nil {

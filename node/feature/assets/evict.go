@@ -13,15 +13,15 @@ import (
 // transient ones appear.
 func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
-	svc.own.Evict(machines, svc.worthOfMachine)
-	svc.replicated.Evict(machines, svc.worthOfMachine)
+	svc.own.Evict(machines, svc.machinePriority)
+	svc.replicated.Evict(machines, svc.machinePriority)
 	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax),
 		func(it lwwstore.Item[Acquaintance]) lwwstore.Priority {
-			return worthByTime(it.Value.First, it.Value.Last, externalAddressRetention)
+			return priorityByTime(it.Value.First, it.Value.Last, externalAddressRetention)
 		})
 }
 
-func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
+func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
 	if !m.Sound() {
 		return lwwstore.Transient
@@ -30,13 +30,13 @@ func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Pr
 		return lwwstore.Referenced
 	}
 	if slices.ContainsFunc(m.Sources, func(s string) bool { return s != asset.Traffic }) {
-		return worthByTime(time.Time{}, m.Last, machineRetention)
+		return priorityByTime(time.Time{}, m.Last, machineRetention)
 	}
-	return worthByTime(m.First, m.Last, machineRetention)
+	return priorityByTime(m.First, m.Last, machineRetention)
 }
 
-// worthByTime ranks an item higher if it was seen over more than a day and is still within its retention period.
-func worthByTime(first, last time.Time, retention time.Duration) lwwstore.Priority {
+// priorityByTime ranks an item higher if it was seen over more than a day and is still within its retention period.
+func priorityByTime(first, last time.Time, retention time.Duration) lwwstore.Priority {
 	if last.Sub(first) > day && time.Since(last) < retention {
 		return lwwstore.Established
 	}

@@ -276,8 +276,8 @@ func TestFirstSeenOutlastsARestart(t *testing.T) {
 		e.Addr(event.DestinationIP, addr("10.0.0.3"))
 		s.Listener.Event(&e)
 		must(0, s.Flush())
-		if p := must(s.Profile(t.Context(), "", attacker, true)); p.Inside || p.Groups != 1 ||
-			p.Met.First.UnixNano() != first.UnixNano() || p.Met.Last.UnixNano() != at.UnixNano() {
+		if p := must(s.Profile(t.Context(), "", attacker, true)); p.Inside || p.AlertGroups != 1 ||
+			p.Seen.First.UnixNano() != first.UnixNano() || p.Seen.Last.UnixNano() != at.UnixNano() {
 			t.Errorf("%+v", p)
 		}
 		must(0, s.cfg.Observations.Close())

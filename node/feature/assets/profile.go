@@ -53,14 +53,14 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 // Profile holds the details of an address (LD/T 04-2022 §5.3 c). Vulnerabilities and threat intelligence have their own
 // API calls.
 type Profile struct {
-	IP        netip.Addr      `json:"ip"`
-	Inside    bool            `json:"inside"`
-	Row       *Row            `json:"row,omitempty"`
-	Elsewhere []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
-	Met       Acquaintance    `json:"met,omitzero" doc:"of an address outside, at this site"`
-	Alerts    []triage.Group  `json:"alerts" doc:"the worst of the last day that name it"`
-	Groups    int             `json:"groups" doc:"how many there are"`
-	Searches  Searches        `json:"searches"`
+	IP          netip.Addr      `json:"ip"`
+	Inside      bool            `json:"inside"`
+	Row         *Row            `json:"row,omitempty"`
+	Elsewhere   []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
+	Seen        Acquaintance    `json:"met,omitzero" doc:"of an address outside, at this site"`
+	Alerts      []triage.Group  `json:"alerts" doc:"the worst of the last day that name it"`
+	AlertGroups int             `json:"groups" doc:"how many there are"`
+	Searches    Searches        `json:"searches"`
 }
 
 // Searches holds the queries for the parts of a Profile that come from stored events. The client runs them, so that the
@@ -74,15 +74,15 @@ type Searches struct {
 
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	is := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
-	party := is("source.ip")
+	loginFilter := is("source.ip")
 	if inside { // a host's own log seldom names the host
-		party = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"), is("fengsui.sender"),
+		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"), is("fengsui.sender"),
 			a)
 	}
 	return Searches{
 		Scope:   string(scope),
 		Traffic: is("source.ip") + " OR " + is("destination.ip"),
-		Logins: party +
+		Logins: loginFilter +
 			" (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
 		Peers: is("source.ip") + " event.dataset:=flow",
 	}
@@ -112,7 +112,7 @@ func (svc *Service) Profile(
 	if !includeThreats {
 		return p, nil
 	}
-	p.Met, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String())
+	p.Seen, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String())
 	if err != nil {
 		return p, err
 	}
@@ -125,7 +125,7 @@ func (svc *Service) Profile(
 	})
 	slices.SortStableFunc(groups, func(x, y triage.Group) int { return cmp.Compare(x.Level, y.Level) })
 	p.Alerts = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...)
-	p.Groups = len(groups)
+	p.AlertGroups = len(groups)
 	return p, err
 }
 

@@ -37,7 +37,7 @@ func (s *Scans) run(ctx context.Context) {
 		busy := false
 		for _, p := range list {
 			if !p.Next.IsZero() && !p.Next.After(time.Now()) {
-				p.Round = Round{Of: p.Scan.Version, State: Queued}
+				p.Round = Round{ScanVersion: p.Scan.Version, State: Queued}
 			}
 			if p.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
 				busy = s.advance(ctx, p.Scan, p.Round) || busy
@@ -77,7 +77,7 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 		case err != nil:
 			r.State, r.Why, r.Ended = Failed, err.Error(), time.Now()
 			s.alertScanFailed(scan, err)
-		case r.Passed == r.Total:
+		case r.Processed == r.Total:
 			r.State = Done
 			r.Why = ""
 			r.Ended = time.Now()
@@ -120,9 +120,9 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	}
 	var addrs []netip.Addr
 	next, rate := *r, math.MaxInt
-	for ; next.Passed < len(all) && len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Passed++ {
-		a := all[next.Passed]
-		allowed, err := s.permitFor(a)
+	for ; next.Processed < len(all) && len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
+		a := all[next.Processed]
+		permit, err := s.permitFor(a)
 		if errors.Is(err, scanpermit.ErrExcluded) {
 			next.Excluded++
 			continue
@@ -134,7 +134,7 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 			return err
 		}
 		addrs = append(addrs, a)
-		rate = min(rate, allowed.Rate)
+		rate = min(rate, permit.Rate)
 	}
 	var sightings []asset.Sighting
 	err := s.runWhileAllowed(ctx, scan, addrs, func(ctx context.Context) (err error) {
@@ -178,7 +178,7 @@ func (s *Scans) runWhileAllowed(
 	defer stop(nil)
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
-			if now, err := s.orders.Get(scan.ID); err != nil || now.Version != scan.Version ||
+			if current, err := s.orders.Get(scan.ID); err != nil || current.Version != scan.Version ||
 				!s.service.cfg.IsLeader() {
 				stop(errSuperseded)
 			}
@@ -198,14 +198,14 @@ func (s *Scans) runWhileAllowed(
 // pace waits until the next probe may be sent. The rate limit applies to all scans of the node together. The
 // authorisation is checked again after the wait.
 func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
-	allowed, err := s.permitFor(to)
+	permit, err := s.permitFor(to)
 	if err != nil {
 		return err
 	}
 	s.mu.Lock()
 	now := time.Now()
 	wait := max(s.next.Sub(now), 0)
-	s.next = now.Add(wait + time.Second/time.Duration(allowed.Rate))
+	s.next = now.Add(wait + time.Second/time.Duration(permit.Rate))
 	s.mu.Unlock()
 	if !task.Sleep(ctx, wait) {
 		return ctx.Err()
@@ -223,23 +223,23 @@ func (s *Scans) probeAddresses(
 	}
 	prober := portscan.Prober{Pace: s.pace}
 	sightings := make([]asset.Sighting, len(addrs))
-	all, ctx := errgroup.WithContext(ctx)
+	group, ctx := errgroup.WithContext(ctx)
 	for i, a := range addrs {
 		m := s.service.At(s.service.cfg.Site, a)
-		v := portscan.Target{
+		target := portscan.Target{
 			Addr:  a,
 			Ports: ports,
 			Brief: brief && m == nil && view.AssetAt(a) == nil,
 			Known: openPorts(m),
 		}
-		all.Go(func() error {
+		group.Go(func() error {
 			return task.Catch(func() (err error) {
-				sightings[i], err = prober.Probe(ctx, v)
+				sightings[i], err = prober.Probe(ctx, target)
 				return err
 			})
 		})
 	}
-	return sightings, all.Wait()
+	return sightings, group.Wait()
 }
 
 func openPorts(m *asset.Machine) (ports []uint16) {

@@ -43,16 +43,16 @@ const (
 
 // Round is the progress of the latest run of a scan. A new leader resumes from it.
 type Round struct {
-	Of       uint32    `json:"of" doc:"the version of the scan"`
-	State    string    `json:"state" enum:"queued,running,waiting,done,failed"`
-	Why      string    `json:"why,omitempty"`
-	Began    time.Time `json:"began,omitzero"`
-	Ended    time.Time `json:"ended,omitzero"`
-	Total    int       `json:"total" doc:"addresses"`
-	Passed   int       `json:"passed"`
-	Excluded int       `json:"excluded"`
-	Answered int       `json:"answered"`
-	New      int       `json:"new" doc:"machines that were not known"`
+	ScanVersion uint32    `json:"of" doc:"the version of the scan"`
+	State       string    `json:"state" enum:"queued,running,waiting,done,failed"`
+	Why         string    `json:"why,omitempty"`
+	Began       time.Time `json:"began,omitzero"`
+	Ended       time.Time `json:"ended,omitzero"`
+	Total       int       `json:"total" doc:"addresses"`
+	Processed   int       `json:"passed"`
+	Excluded    int       `json:"excluded"`
+	Answered    int       `json:"answered"`
+	New         int       `json:"new" doc:"machines that were not known"`
 }
 
 // Progress is a scan with the state of its latest round.
@@ -72,11 +72,11 @@ type Scans struct {
 	next time.Time // earliest time at which this node may send the next probe
 }
 
-func newScans(b *Service) *Scans {
+func newScans(svc *Service) *Scans {
 	return &Scans{
-		service: b,
-		orders:  docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax),
-		rounds:  lwwstore.NewCollection[Round](b.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
+		service: svc,
+		orders:  docstore.Open[*Scan](svc.cfg.Docs, "scans", scansMax),
+		rounds:  lwwstore.NewCollection[Round](svc.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
 	}
 }
 
@@ -87,12 +87,12 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 		if err != nil {
 			return nil, err
 		}
-		bits := p.Addr().BitLen() - p.Bits()
-		if bits > addressBits || len(list)+1<<bits > addressesMax {
+		hostBits := p.Addr().BitLen() - p.Bits()
+		if hostBits > addressBits || len(list)+1<<hostBits > addressesMax {
 			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)
 		}
 		for a := p.Addr(); p.Contains(a); a = a.Next() {
-			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || bits < 2 {
+			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || hostBits < 2 {
 				list = append(list, a)
 			}
 		}
@@ -158,16 +158,16 @@ func (s *Scans) List() ([]Progress, error) {
 			return nil, err
 		}
 		switch {
-		case r.Of == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
+		case r.ScanVersion == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
 			// backups hold orders but not rounds; old one-off scans must not run again after a restore
 			r = Round{
-				Of:    scan.Version,
-				State: Failed,
-				Ended: scan.Changed,
-				Why:   "nothing is known of its round, as after a restore: order it again if it is still wanted",
+				ScanVersion: scan.Version,
+				State:       Failed,
+				Ended:       scan.Changed,
+				Why:         "nothing is known of its round, as after a restore: order it again if it is still wanted",
 			}
-		case r.Of != scan.Version:
-			r = Round{Of: scan.Version, State: Queued}
+		case r.ScanVersion != scan.Version:
+			r = Round{ScanVersion: scan.Version, State: Queued}
 		}
 		p := Progress{Scan: scan, Round: r}
 		if every := time.Duration(scan.Every) * time.Hour; every > 0 && !r.Ended.IsZero() {

@@ -50,17 +50,17 @@ type Weak struct {
 
 // Row is one asset.
 type Row struct {
-	Site       identity.Site      `json:"site"`
-	IP         netip.Addr         `json:"ip"`
-	Standing   string             `json:"standing" enum:"known,unseen,shadow,unknown"`
-	Unit       string             `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
-	Overdue    bool               `json:"overdue,omitempty"`
-	Unapproved bool               `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
-	Asset      *directory.Asset   `json:"asset,omitempty"`
-	Twins      []*directory.Asset `json:"twins,omitempty" doc:"further entries that are this machine"`
-	Machine    *asset.Machine     `json:"machine,omitempty"`
-	Weak       Weak               `json:"weak,omitzero"`
-	Attacked   bool               `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
+	Site            identity.Site      `json:"site"`
+	IP              netip.Addr         `json:"ip"`
+	Standing        string             `json:"standing" enum:"known,unseen,shadow,unknown"`
+	Unit            string             `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
+	Overdue         bool               `json:"overdue,omitempty"`
+	Unapproved      bool               `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
+	Asset           *directory.Asset   `json:"asset,omitempty"`
+	OtherEntries    []*directory.Asset `json:"twins,omitempty" doc:"further entries that are this machine"`
+	Machine         *asset.Machine     `json:"machine,omitempty"`
+	Vulnerabilities Weak               `json:"weak,omitzero"`
+	Attacked        bool               `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
 }
 
 // Listing is a page of rows, with statistics about all rows that match the filter.
@@ -82,8 +82,8 @@ func (svc *Service) entriesOf(
 	}
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		if t := &m.History[i]; t.What == asset.Moved {
-			if left, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(left) != nil && svc.At(site, left) == nil {
-				list = append(list, v.AssetAt(left))
+			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil && svc.At(site, former) == nil {
+				list = append(list, v.AssetAt(former))
 			}
 		}
 	}
@@ -94,7 +94,7 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	r := Row{Site: site, Machine: m, Standing: Unknown}
 	if len(entries) > 0 {
 		r.Asset = entries[0]
-		r.Twins = slices.Clone(entries[1:])
+		r.OtherEntries = slices.Clone(entries[1:])
 		r.Standing = Known
 		r.Unit = v.UnitName(r.Asset.Unit)
 		r.Overdue = r.Asset.IsOverdue(now)
@@ -185,7 +185,7 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 			continue
 		}
 		if count, level := svc.cfg.Vulnerabilities(r.Site, a); count > 0 {
-			r.Weak = Weak{Count: r.Weak.Count + count, Level: min(cmp.Or(r.Weak.Level, level), level)}
+			r.Vulnerabilities = Weak{Count: r.Vulnerabilities.Count + count, Level: min(cmp.Or(r.Vulnerabilities.Level, level), level)}
 		}
 	}
 }
@@ -205,7 +205,7 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 	if err != nil {
 		return Listing{}, err
 	}
-	s := newRowCollector(f)
+	collector := newRowCollector(f)
 	for site, v := range views {
 		attacked := targets[site]
 		svc.eachRow(site, v, func(r *Row) {
@@ -213,10 +213,10 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 				svc.addThreats(r, attacked)
 			}
 			r.Unapproved = site == svc.cfg.Site && admitted.isUnapproved(r.Machine)
-			s.add(r)
+			collector.add(r)
 		})
 	}
-	out := s.listing()
+	out := collector.listing()
 	for i := range out.Rows {
 		if r := &out.Rows[i]; r.Asset == nil {
 			r.Unit = views[r.Site].UnitName(views[r.Site].UnitAt(r.IP))
@@ -233,31 +233,31 @@ var (
 	groupings = [...]string{"type", "place", "system", "zone", "tag"}
 )
 
-func (r *Row) isTargeted() bool { return r.Attacked && r.Weak.Count > 0 }
+func (r *Row) isTargeted() bool { return r.Attacked && r.Vulnerabilities.Count > 0 }
 
 // rowCollector counts rows, and keeps the most urgent ones that match its filter without sorting them all.
 type rowCollector struct {
 	Filter
-	only   int
-	words  []string
-	text   []byte
-	counts [len(selections)]int
-	groups [len(groupings)]map[string]int
-	best   []Row
-	last   *Row // last row of the page, once the page has overflowed
+	selection int
+	words     []string
+	text      []byte
+	counts    [len(selections)]int
+	groups    [len(groupings)]map[string]int
+	best      []Row
+	last      *Row // last row of the page, once the page has overflowed
 }
 
 func newRowCollector(f Filter) *rowCollector {
 	f.Limit = max(f.Limit, 1)
-	s := &rowCollector{
-		Filter: f,
-		only:   max(slices.Index(selections[:], f.Only), 0),
-		words:  strings.Fields(strings.ToLower(f.Text)),
+	c := &rowCollector{
+		Filter:    f,
+		selection: max(slices.Index(selections[:], f.Only), 0),
+		words:     strings.Fields(strings.ToLower(f.Text)),
 	}
-	for i := range s.groups {
-		s.groups[i] = map[string]int{}
+	for i := range c.groups {
+		c.groups[i] = map[string]int{}
 	}
-	return s
+	return c
 }
 
 func (c *rowCollector) add(r *Row) {
@@ -277,7 +277,7 @@ func (c *rowCollector) add(r *Row) {
 	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) || len(c.words) > 0 && !c.matchesWords(r) {
 		return
 	}
-	among := [len(selections)]bool{
+	inSelection := [len(selections)]bool{
 		true,
 		m.Exposed(),
 		r.isTargeted(),
@@ -289,12 +289,12 @@ func (c *rowCollector) add(r *Row) {
 		r.Overdue,
 		r.Unapproved,
 	}
-	for i, is := range among {
-		if is {
+	for i, selected := range inSelection {
+		if selected {
 			c.counts[i]++
 		}
 	}
-	if !among[c.only] {
+	if !inSelection[c.selection] {
 		return
 	}
 	for i, v := range values {
@@ -325,7 +325,7 @@ func (c *rowCollector) matchesWords(r *Row) bool {
 		c.appendText(a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, r.Unit)
 		c.appendText(a.Tags...)
 	}
-	for _, a := range r.Twins {
+	for _, a := range r.OtherEntries {
 		c.appendText(a.Name, a.System)
 	}
 	if m := r.Machine; m != nil {
@@ -349,9 +349,9 @@ func (r *Row) urgency() int {
 	const noVulnerabilities = 5
 	switch {
 	case r.isTargeted():
-		return r.Weak.Level - noVulnerabilities
-	case r.Weak.Count > 0:
-		return r.Weak.Level
+		return r.Vulnerabilities.Level - noVulnerabilities
+	case r.Vulnerabilities.Count > 0:
+		return r.Vulnerabilities.Level
 	case r.Standing == Unknown: // ranked last: there are thousands of desktops
 		return noVulnerabilities + 1
 	}
@@ -374,7 +374,7 @@ func (c *rowCollector) listing() Listing {
 	page, _ := paging.Slice(c.best, c.Offset, c.Limit)
 	out := Listing{
 		Rows:   append([]Row{}, page...),
-		Total:  c.counts[c.only],
+		Total:  c.counts[c.selection],
 		Counts: map[string]int{},
 		Groups: map[string][]directory.Group{},
 	}

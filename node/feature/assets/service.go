@@ -88,7 +88,7 @@ type Service struct {
 
 // New returns a Service. It loads its data on first use.
 func New(cfg Config) *Service {
-	b := &Service{
+	svc := &Service{
 		cfg:      cfg,
 		Listener: asset.NewListener(cfg.Inside),
 		Permits:  scanpermit.New(cfg.Docs),
@@ -110,13 +110,13 @@ func New(cfg Config) *Service {
 			TTL:              externalAddressRetention,
 		}),
 	}
-	b.Scans = newScans(b)
-	b.evictAtLimits()
-	b.limitSightings()
-	b.load = sync.OnceValue(func() error {
-		return errors.Join(b.own.Watch(b.indexUpdater(true)), b.replicated.Watch(b.indexUpdater(false)))
+	svc.Scans = newScans(svc)
+	svc.evictAtLimits()
+	svc.limitSightings()
+	svc.load = sync.OnceValue(func() error {
+		return errors.Join(svc.own.Watch(svc.indexUpdater(true)), svc.replicated.Watch(svc.indexUpdater(false)))
 	})
-	return b
+	return svc
 }
 
 // indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If own is set it handles
@@ -131,10 +131,10 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 		if svc.sites[it.Origin] == nil {
 			svc.sites[it.Origin] = asset.NewIndex()
 		}
-		switch listed, _ := netip.ParseAddr(it.Key); {
+		switch keyAddr, _ := netip.ParseAddr(it.Key); {
 		case it.Deleted:
-			svc.sites[it.Origin].Remove(listed)
-		case !it.Value.Sound() || it.Value.Addr() != listed:
+			svc.sites[it.Origin].Remove(keyAddr)
+		case !it.Value.Sound() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
 			svc.sites[it.Origin].Set(it.Value)
@@ -178,7 +178,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	defer svc.writing.Unlock()
 	var changes []change
 	var conflicts []leaseConflict
-	var full error
+	var fullErr error
 	writes := map[netip.Addr]*asset.Machine{}
 	now := time.Now()
 	svc.mu.Lock()
@@ -187,30 +187,30 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 		if s.At.IsZero() || s.At.After(now) {
 			s.At = now
 		}
-		switch e := svc.sites[svc.cfg.Site].See(s); {
-		case e.Contested != nil:
-			conflicts = append(conflicts, leaseConflict{e.Contested, s})
-		case e.Full && s.UDPOnly:
+		switch effect := svc.sites[svc.cfg.Site].See(s); {
+		case effect.Contested != nil:
+			conflicts = append(conflicts, leaseConflict{effect.Contested, s})
+		case effect.Full && s.UDPOnly:
 			svc.refused.Add(1)
 			svc.refusedUDP.Add(1)
 			limit := cmp.Or(svc.cfg.UDPOnlyMax, asset.UDPOnlyMax)
-			full = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?",
+			fullErr = fmt.Errorf("%w: a site keeps %d machines, %d of them known from UDP alone: is it forged?",
 				lwwstore.ErrFull, asset.MachinesMax, limit)
-		case e.Full:
+		case effect.Full:
 			svc.refused.Add(1)
-			full = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull,
+			fullErr = fmt.Errorf("%w: %d machines are known: is capture.home_net too wide?", lwwstore.ErrFull,
 				asset.MachinesMax)
-		case e.After != nil:
-			maps.Copy(writes, e.Writes)
-			changes = append(changes, change{Effect: e, source: s.Source})
+		case effect.After != nil:
+			maps.Copy(writes, effect.Writes)
+			changes = append(changes, change{Effect: effect, source: s.Source})
 		}
 	}
 	svc.mu.Unlock()
 	alertErr := svc.alertLeaseConflicts(conflicts)
 	if len(changes) == 0 {
-		return errors.Join(full, alertErr)
+		return errors.Join(fullErr, alertErr)
 	}
-	return errors.Join(full, alertErr, svc.store(writes), svc.reportChanges(changes, learning),
+	return errors.Join(fullErr, alertErr, svc.store(writes), svc.reportChanges(changes, learning),
 		svc.matchVulnerabilities(changes, writes))
 }
 
@@ -291,14 +291,14 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer cancel()
 	scans.Go(func() { svc.Scans.run(ctx) })
 	scans.Go(func() { svc.runZoneLog(ctx) })
-	for warned := (time.Time{}); ctx.Err() == nil; {
+	for lastWarning := (time.Time{}); ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():
 		case <-svc.Listener.Waiting():
 			task.Sleep(ctx, flushDelay) // on shutdown, the collected sightings are still recorded
 		}
-		if err := svc.Flush(); err != nil && time.Since(warned) > time.Hour {
-			warned = time.Now()
+		if err := svc.Flush(); err != nil && time.Since(lastWarning) > time.Hour {
+			lastWarning = time.Now()
 			svc.cfg.Logger.Warn("some host data discovered in traffic was not saved", "error", err)
 		}
 	}

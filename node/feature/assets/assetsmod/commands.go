@@ -236,7 +236,7 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 		if r := all[i].Round; r.Why != "" {
 			progress.Show("%s …", e.Message(r.Why))
 		} else {
-			progress.Count("addresses scanned", int64(r.Passed), int64(r.Total))
+			progress.Count("addresses scanned", int64(r.Processed), int64(r.Total))
 		}
 		select {
 		case <-ctx.Done():

@@ -70,7 +70,7 @@ func (te Text) List(l assets.Listing) string {
 				command.Word(r.Standing),
 				cmp.Or(a.Name, cmp.Or(m.Names...)),
 				r.Unit,
-				level(r.Weak.Level),
+				level(r.Vulnerabilities.Level),
 				FormatTime(m.Last),
 				strings.Join(services, ", "),
 			}
@@ -116,9 +116,9 @@ func (te Text) Address(p Address) (out string) {
 	case p.Inside:
 		out = te.Sprintf("%s is inside, and neither registered nor found\n", p.IP)
 	default:
-		out = te.Sprintf("%s is outside\n", p.IP) + te.Facts("first seen", FormatTime(p.Met.First))
+		out = te.Sprintf("%s is outside\n", p.IP) + te.Facts("first seen", FormatTime(p.Seen.First))
 	}
-	out += te.Sprintf("\nAlerts of the last day: %d\n", p.Groups) +
+	out += te.Sprintf("\nAlerts of the last day: %d\n", p.AlertGroups) +
 		Table(te, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"},
 			func(g triage.Group) []any {
 				return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
@@ -153,8 +153,8 @@ func (te Text) internalAsset(r *assets.Row) string {
 		"found by", translateAll(te, m.Sources), "first seen", FormatTime(m.First), "last seen", FormatTime(m.Last),
 		"scanned", FormatTime(m.Scanned),
 	)
-	if r.Weak.Count > 0 {
-		out += te.Facts("weaknesses", te.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
+	if r.Vulnerabilities.Count > 0 {
+		out += te.Facts("weaknesses", te.Sprintf("%d, the worst %s", r.Vulnerabilities.Count, level(r.Vulnerabilities.Level)))
 	}
 	out += te.T("\nServices\n") +
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},
@@ -188,7 +188,7 @@ func (te Text) Scans(list []assets.Progress) string {
 			formatList(p.Scan.Targets),
 			p.Scan.Ports,
 			command.Word(r.State),
-			fmt.Sprint(r.Passed, "/", r.Total),
+			fmt.Sprint(r.Processed, "/", r.Total),
 			r.Answered,
 			r.New,
 			r.Excluded,
