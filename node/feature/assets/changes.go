@@ -54,8 +54,9 @@ var changeKinds = map[string]struct {
 	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
 }
 
-// reportChanges records changes as events, and raises alerts for changes to registered assets and for new shadow
-// assets.
+// reportChanges records changes as events, and raises alerts for changes to registered assets and for new shadow assets
+// (unregistered machines that offer a service). learning is true during a site's first asset.Learning period, in which
+// shadow assets seen in traffic raise no alert.
 func (svc *Service) reportChanges(changes []change, learning bool) error {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
@@ -72,6 +73,7 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 		}
 		for _, t := range c.reportedTurns(entry != nil) {
 			batch.Add(eventOf(c, t, entry))
+			// At a site without a directory, every server would be a shadow asset.
 			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) ||
 				entry != nil && changeKinds[t.What].level != 0 {
 				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)

@@ -21,6 +21,7 @@ func (svc *Service) evictAtLimits() {
 		})
 }
 
+// machinePriority ranks a machine for eviction. Invalid records are evicted first, and registered machines last.
 func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
 	if !m.Sound() {
@@ -29,6 +30,7 @@ func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.P
 	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
+	// A machine that a source other than traffic has confirmed need not have been seen for a day.
 	if slices.ContainsFunc(m.Sources, func(s string) bool { return s != asset.Traffic }) {
 		return priorityByTime(time.Time{}, m.Last, machineRetention)
 	}

@@ -9,7 +9,8 @@ import (
 )
 
 // TakeBack updates the site's own machine list from the replicated copy, after the parent has returned that copy. Names
-// and marks never leave the site, so each machine keeps those that are known locally.
+// and marks (identifiers such as MAC addresses) never leave the site, so each machine keeps those that are known
+// locally.
 func (svc *Service) TakeBack() error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()

@@ -24,7 +24,8 @@ const (
 // Acquaintance records when this site first and last saw an external address.
 type Acquaintance struct {
 	First time.Time `json:"first"`
-	Last  time.Time `json:"last" doc:"to the day"`
+	// Last is updated at most once a day.
+	Last time.Time `json:"last" doc:"to the day"`
 }
 
 func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) error {
@@ -53,23 +54,29 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 // Profile holds the details of an address (LD/T 04-2022 §5.3 c). Vulnerabilities and threat intelligence have their own
 // API calls.
 type Profile struct {
-	IP          netip.Addr      `json:"ip"`
-	Inside      bool            `json:"inside"`
-	Row         *Row            `json:"row,omitempty"`
-	Elsewhere   []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
-	Seen        Acquaintance    `json:"met,omitzero" doc:"of an address outside, at this site"`
-	Alerts      []triage.Group  `json:"alerts" doc:"the worst of the last day that name it"`
-	AlertGroups int             `json:"groups" doc:"how many there are"`
-	Searches    Searches        `json:"searches"`
+	IP        netip.Addr      `json:"ip"`
+	Inside    bool            `json:"inside"`
+	Row       *Row            `json:"row,omitempty"`
+	Elsewhere []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
+	// Seen records when this site first and last saw an external address.
+	Seen Acquaintance `json:"met,omitzero" doc:"of an address outside, at this site"`
+	// Alerts holds the most severe alert groups of the last day that involve the address. AlertGroups is the total
+	// number of such groups.
+	Alerts      []triage.Group `json:"alerts" doc:"the worst of the last day that name it"`
+	AlertGroups int            `json:"groups" doc:"how many there are"`
+	Searches    Searches       `json:"searches"`
 }
 
 // Searches holds the queries for the parts of a Profile that come from stored events. The client runs them, so that the
 // user's rights, masking and audit apply.
 type Searches struct {
+	// Scope selects the sites in which to run the searches.
 	Scope   string `json:"scope" doc:"whom to ask"`
 	Traffic string `json:"traffic" doc:"all events that name the address"`
-	Logins  string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
-	Peers   string `json:"peers" doc:"the connections it has made"`
+	// Logins selects the logins to an internal address, or from an external one. Run it on both the events and the
+	// logs.
+	Logins string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
+	Peers  string `json:"peers" doc:"the connections it has made"`
 }
 
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
@@ -102,6 +109,7 @@ func (svc *Service) Profile(
 	for _, site := range slices.Sorted(maps.Keys(views)) {
 		if r := svc.rowAt(site, views[site], a); r != nil && p.Row == nil {
 			p.Row = r
+			// The "!" limits the scope to that site alone.
 			scope = triage.Scope(site + "!")
 		} else if r != nil {
 			p.Elsewhere = append(p.Elsewhere, site)

@@ -23,7 +23,7 @@ type RecordStore interface {
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
 }
 
-// The registers, and their fields.
+// These are the IDs of the registers, and the Chinese names of their fields: IP address, zone, node, kind and members.
 const (
 	admissionRegister, addressField = "admission", "IP地址"
 
@@ -79,7 +79,7 @@ func (svc *Service) runZoneLog(ctx context.Context) {
 			return
 		}
 		err := svc.logZones(ctx)
-		// ErrUnknown: the plan has no such register
+		// ErrUnknown means that the emergency plan has no such register.
 		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil {
 			return
 		}
@@ -96,6 +96,7 @@ func (svc *Service) logZones(ctx context.Context) error {
 	logged := map[string]map[string]string{}
 	wanted := map[string]map[string]string{}
 	for _, r := range records {
+		// Every logged zone is first marked as deleted (已删除). The next loop overwrites those that still exist.
 		if name := r.Fields[zoneField]; r.Fields[nodeField] == svc.cfg.Node {
 			logged[name] = r.Fields
 			wanted[name] = map[string]string{zoneField: name, nodeField: svc.cfg.Node, kindField: "已删除"}

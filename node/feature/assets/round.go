@@ -120,6 +120,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	}
 	var addrs []netip.Addr
 	next, rate := *r, math.MaxInt
+	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
+	// allow.
 	for ; next.Processed < len(all) && len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
 		a := all[next.Processed]
 		permit, err := s.permitFor(a)
@@ -214,6 +216,7 @@ func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
 	return err
 }
 
+// probeAddresses probes addrs concurrently. With brief, an unknown address that does not answer at once is skipped.
 func (s *Scans) probeAddresses(
 	ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool,
 ) ([]asset.Sighting, error) {

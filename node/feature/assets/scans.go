@@ -26,10 +26,13 @@ const (
 // Scan is an order to scan networks. Each new version of it starts a round at once.
 type Scan struct {
 	docstore.Head
-	Targets []string    `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
-	Ports   asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
-	Every   int         `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
-	Nmap    bool        `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
+	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
+	// Ports defaults to "common".
+	Ports asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
+	// Every is the number of hours between rounds; 0 scans once. In a key period, a time of heightened protection, the
+	// interval is a seventh of that.
+	Every int  `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
+	Nmap  bool `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
 }
 
 // States of a round.

@@ -50,11 +50,14 @@ type Weak struct {
 
 // Row is one asset.
 type Row struct {
-	Site            identity.Site      `json:"site"`
-	IP              netip.Addr         `json:"ip"`
-	Standing        string             `json:"standing" enum:"known,unseen,shadow,unknown"`
-	Unit            string             `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
-	Overdue         bool               `json:"overdue,omitempty"`
+	Site     identity.Site `json:"site"`
+	IP       netip.Addr    `json:"ip"`
+	Standing string        `json:"standing" enum:"known,unseen,shadow,unknown"`
+	// Unit is the name of the owning unit. For an unregistered machine, it is the unit whose network contains the
+	// address.
+	Unit    string `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
+	Overdue bool   `json:"overdue,omitempty"`
+	// Unapproved means that this site keeps a network admission register, and the machine has no valid record in it.
 	Unapproved      bool               `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
 	Asset           *directory.Asset   `json:"asset,omitempty"`
 	OtherEntries    []*directory.Asset `json:"twins,omitempty" doc:"further entries that are this machine"`
@@ -65,8 +68,11 @@ type Row struct {
 
 // Listing is a page of rows, with statistics about all rows that match the filter.
 type Listing struct {
-	Rows   []Row                        `json:"rows" doc:"the weak and attacked first, then by the worst weakness, site and address; unknown clients last"`
-	Total  int                          `json:"total"`
+	// Rows lists assets that are both vulnerable and attacked first, and unknown clients last. Within that order it is
+	// sorted by worst vulnerability, site and address.
+	Rows  []Row `json:"rows" doc:"the weak and attacked first, then by the worst weakness, site and address; unknown clients last"`
+	Total int   `json:"total"`
+	// Counts holds the number of rows for each value of Filter.Only, and under "all" the number without it.
 	Counts map[string]int               `json:"counts" doc:"the total for each value of only, and for none (all)"`
 	Groups map[string][]directory.Group `json:"groups" doc:"by type, place, system, tag and zone, the largest first"`
 }
@@ -80,6 +86,7 @@ func (svc *Service) entriesOf(
 			list = append(list, entry)
 		}
 	}
+	// Otherwise use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		if t := &m.History[i]; t.What == asset.Moved {
 			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil && svc.At(site, former) == nil {
@@ -277,6 +284,7 @@ func (c *rowCollector) add(r *Row) {
 	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) || len(c.words) > 0 && !c.matchesWords(r) {
 		return
 	}
+	// The conditions are in the order of selections.
 	inSelection := [len(selections)]bool{
 		true,
 		m.Exposed(),
@@ -303,6 +311,7 @@ func (c *rowCollector) add(r *Row) {
 		}
 	}
 	for _, tag := range a.Tags {
+		// values is in the order of groupings, whose last item is "tag".
 		c.groups[len(values)][tag]++
 	}
 	if c.last == nil || byUrgency(r, c.last) < 0 {
@@ -345,6 +354,8 @@ func (c *rowCollector) matchesWords(r *Row) bool {
 	return !slices.ContainsFunc(c.words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
+// urgency returns a row's sort key; lower is more urgent. Vulnerability levels run from 1 (critical) to 4, so targeted
+// assets get negative keys.
 func (r *Row) urgency() int {
 	const noVulnerabilities = 5
 	switch {

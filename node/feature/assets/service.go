@@ -68,7 +68,9 @@ type Service struct {
 	Permits  *scanpermit.Service
 	Scans    *Scans
 
-	cfg               Config
+	cfg Config
+	// own holds this site's machines in full. replicated holds copies without names, which are replicated upward, and
+	// the machines of the sites below.
 	own               *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
 	externalAddresses *lwwstore.Collection[Acquaintance]
