@@ -61,7 +61,7 @@ func assetShowCommand() command.Command {
 				}
 				page := assettext.Address{Profile: profile}
 				s := profile.Searches
-				ask := func(store, expr, top string) api.QueryResult {
+				query := func(store, expr, top string) api.QueryResult {
 					found, err := c.Query(ctx, api.QueryRequest{
 						Expr:  expr,
 						Store: store,
@@ -77,8 +77,8 @@ func assetShowCommand() command.Command {
 					}
 					return found
 				}
-				page.Logins = slices.Concat(ask("logs", s.Logins, "").Events, ask("events", s.Logins, "").Events)
-				page.Peers = ask("events", s.Peers, "destination.ip").Top
+				page.Logins = slices.Concat(query("logs", s.Logins, "").Events, query("events", s.Logins, "").Events)
+				page.Peers = query("events", s.Peers, "destination.ip").Top
 				return command.Present(f, page, nil, assettext.For(f).Address)
 			}
 		})

@@ -59,8 +59,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightLook,
 		Summary: "Assets, registered or found, of this site and of those below",
 	},
-		func(ctx context.Context, b *assets.Service, in *assets.Filter) (assets.Listing, error) {
-			return b.Search(ctx, *in, api.CallerOf(ctx).May(user.RightAlerts))
+		func(ctx context.Context, service *assets.Service, in *assets.Filter) (assets.Listing, error) {
+			return service.Search(ctx, *in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "GET",
@@ -69,12 +69,12 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightLook,
 		Summary: "What is known of an address, inside or outside",
 	},
-		func(ctx context.Context, b *assets.Service, in *profileInput) (assets.Profile, error) {
+		func(ctx context.Context, service *assets.Service, in *profileInput) (assets.Profile, error) {
 			a, err := parseAddress(in.IP)
 			if err != nil {
 				return assets.Profile{}, err
 			}
-			return b.Profile(ctx, in.Scope, a, api.CallerOf(ctx).May(user.RightAlerts))
+			return service.Profile(ctx, in.Scope, a, api.CallerOf(ctx).May(user.RightAlerts))
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "POST",
@@ -83,8 +83,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightTriage,
 		Summary: "Enter a machine that was found into the directory",
 	},
-		func(ctx context.Context, b *assets.Service, in *api.Body[directory.Asset]) (*directory.Asset, error) {
-			return b.Claim(ctx, in.Body)
+		func(ctx context.Context, service *assets.Service, in *api.Body[directory.Asset]) (*directory.Asset, error) {
+			return service.Claim(ctx, in.Body)
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "DELETE",
@@ -94,10 +94,10 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Audited: true,
 		Summary: "Forget a machine until it is found again",
 	},
-		func(_ context.Context, b *assets.Service, in *addressInput) (struct{}, error) {
+		func(_ context.Context, service *assets.Service, in *addressInput) (struct{}, error) {
 			a, err := parseAddress(in.IP)
 			if err == nil {
-				err = b.Forget(a)
+				err = service.Forget(a)
 			}
 			return struct{}{}, err
 		})
@@ -109,8 +109,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightLook,
 		Summary: "Scans, and how far each has come",
 	},
-		func(_ context.Context, b *assets.Service, _ *api.NoInput) ([]assets.Progress, error) {
-			return b.Scans.List()
+		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]assets.Progress, error) {
+			return service.Scans.List()
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "POST",
@@ -119,8 +119,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightTriage,
 		Summary: "Order a scan of what is authorised, or with its id and version another round",
 	},
-		func(ctx context.Context, b *assets.Service, in *api.Body[assets.Scan]) (*assets.Scan, error) {
-			return b.Scans.Save(ctx, in.Body)
+		func(ctx context.Context, service *assets.Service, in *api.Body[assets.Scan]) (*assets.Scan, error) {
+			return service.Scans.Save(ctx, in.Body)
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "DELETE",
@@ -129,8 +129,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightTriage,
 		Summary: "End a scan",
 	},
-		func(ctx context.Context, b *assets.Service, in *api.PathID) (struct{}, error) {
-			return struct{}{}, b.Scans.Remove(ctx, in.ID)
+		func(ctx context.Context, service *assets.Service, in *api.PathID) (struct{}, error) {
+			return struct{}{}, service.Scans.Remove(ctx, in.ID)
 		})
 
 	// The role that orders scans cannot authorise them.
@@ -141,8 +141,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightLook,
 		Summary: "Authorisations to probe that are on file",
 	},
-		func(_ context.Context, b *assets.Service, _ *api.NoInput) ([]*scanpermit.Permit, error) {
-			return b.Permits.List()
+		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]*scanpermit.Permit, error) {
+			return service.Permits.List()
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "POST",
@@ -151,8 +151,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightIssue,
 		Summary: "File an authorisation, or with its id and version change it",
 	},
-		func(ctx context.Context, b *assets.Service, in *api.Body[scanpermit.Permit]) (*scanpermit.Permit, error) {
-			return b.Permits.Save(ctx, in.Body)
+		func(ctx context.Context, service *assets.Service, in *api.Body[scanpermit.Permit]) (*scanpermit.Permit, error) {
+			return service.Permits.Save(ctx, in.Body)
 		})
 	handleInventory(s, svc, api.Operation{
 		Method:  "DELETE",
@@ -161,7 +161,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		Need:    user.RightIssue,
 		Summary: "Withdraw an authorisation: probes under it stop",
 	},
-		func(ctx context.Context, b *assets.Service, in *api.PathID) (struct{}, error) {
-			return struct{}{}, b.Permits.Withdraw(ctx, in.ID)
+		func(ctx context.Context, service *assets.Service, in *api.PathID) (struct{}, error) {
+			return struct{}{}, service.Permits.Withdraw(ctx, in.ID)
 		})
 }
