@@ -34,6 +34,7 @@ important, cii, overdue or unapproved.
 			limit := f.Int("limit", 100, "how many")
 			offset := f.Int("offset", 0, "how many to pass over")
 			return func(ctx context.Context, c *api.Client) error {
+				// In the JSON output, the list is the member "rows".
 				f.Rows("rows")
 				found, err := Inventory(ctx, c, assets.Filter{
 					Scope:  triage.Scope(*site),

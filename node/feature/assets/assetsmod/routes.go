@@ -21,6 +21,8 @@ const (
 	RouteAuthorisations = api.Prefix + "/authorisations"
 )
 
+// handleInventory registers an operation whose handler takes the service, and reports a missing scan authorisation as
+// api.CodeRefused.
 func handleInventory[I, O any](
 	s *api.Router,
 	assets *assets.Service,
@@ -133,7 +135,8 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 			return struct{}{}, service.Scans.Remove(ctx, in.ID)
 		})
 
-	// The role that orders scans cannot authorise them.
+	// Filing and withdrawing authorisations needs RightIssue, the right to issue policies. The role that orders scans
+	// cannot authorise them.
 	handleInventory(s, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteAuthorisations,
