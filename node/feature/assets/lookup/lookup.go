@@ -61,12 +61,15 @@ func (v View) At(site identity.Site, addr netip.Addr) Asset {
 	if v.found != nil && addr.IsValid() {
 		a.Machine = v.found.At(site, addr)
 	}
+	// Use the entry at addr, or else at any other address of the machine. Without an entry, the asset is listed under
+	// the machine's main address.
 	if !a.registeredAt(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.registeredAt) {
 		a.Addr = a.Machine.Addr()
 	}
 	return a
 }
 
+// registeredAt sets a.Addr to addr and a.Entry to the directory entry there, and reports whether there is one.
 func (a *Asset) registeredAt(addr netip.Addr) bool {
 	if a.directory != nil {
 		a.Addr, a.Entry = addr, a.directory.AssetAt(addr)
