@@ -50,20 +50,20 @@ func probePayload(port uint16) string {
 // banner is the information obtained from an open port.
 type banner struct {
 	service    asset.OpenPort
-	system     string
+	osName     string
 	names      []string
 	mayNeedTLS bool // the response was unrecognized or "bad request"
 }
 
 // grabBanner identifies the service on a port with one connection, and a second one with TLS if the first response was
 // not recognized.
-func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (g banner, err error) {
+func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result banner, err error) {
 	payload := probePayload(to.Port())
 	if payload == "" {
-		return g, nil
+		return result, nil
 	}
-	if err := p.withConn(ctx, to, func(conn net.Conn) { g = readBanner(conn, payload) }); err != nil || !g.mayNeedTLS {
-		return g, err
+	if err := p.withConn(ctx, to, func(conn net.Conn) { result = readBanner(conn, payload) }); err != nil || !result.mayNeedTLS {
+		return result, err
 	}
 	err = p.withConn(ctx, to, func(conn net.Conn) {
 		secure := tls.Client(conn, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10}) //nolint:gosec // it is looked at, and trusted with nothing
@@ -71,11 +71,11 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (g banner, e
 			return
 		}
 		leaf := secure.ConnectionState().PeerCertificates[0]
-		g = readBanner(secure, payload)
-		g.service.Protocol, g.service.Print, g.names = "tls", fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)),
+		result = readBanner(secure, payload)
+		result.service.Protocol, result.service.Print, result.names = "tls", fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)),
 			leaf.DNSNames[:min(len(leaf.DNSNames), 4)]
 	})
-	return g, err
+	return result, err
 }
 
 // withConn connects and calls use. The connection is closed after a few seconds at most.
@@ -93,7 +93,7 @@ func (p *Prober) withConn(ctx context.Context, to netip.AddrPort, use func(net.C
 
 // readBanner waits for the server to speak first, and otherwise sends payload. An error only ends the response; the
 // data read before it is still used.
-func readBanner(conn net.Conn, payload string) (g banner) {
+func readBanner(conn net.Conn, payload string) (result banner) {
 	answer := make([]byte, maxResponseBytes)
 	_ = conn.SetReadDeadline(time.Now().Add(probeTimeout / 4))
 	n, _ := conn.Read(answer)
@@ -105,7 +105,7 @@ func readBanner(conn net.Conn, payload string) (g banner) {
 		more, _ := io.ReadFull(conn, answer[n:])
 		n += more
 	}
-	g.service, g.system = asset.ReadAnswer(answer[:n])
-	g.mayNeedTLS = g.service.Protocol == "" || bytes.HasPrefix(answer[len("HTTP/1.1"):], []byte(" 400"))
-	return g
+	result.service, result.osName = asset.ReadAnswer(answer[:n])
+	result.mayNeedTLS = result.service.Protocol == "" || bytes.HasPrefix(answer[len("HTTP/1.1"):], []byte(" 400"))
+	return result
 }

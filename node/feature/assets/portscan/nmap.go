@@ -95,8 +95,8 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 				s.OS = cmp.Or(s.OS, p.Service.OS)
 			}
 		}
-		for _, is := range h.Others {
-			s.Silent = s.Silent && is.State == "filtered"
+		for _, state := range h.Others {
+			s.Silent = s.Silent && state.State == "filtered"
 		}
 		list = append(list, s)
 	}

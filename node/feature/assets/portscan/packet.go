@@ -87,11 +87,11 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	if conn == nil {
 		return false, nil
 	}
-	waiting, heard := context.WithCancel(ctx)
-	defer heard()
+	replyCtx, gotReply := context.WithCancel(ctx)
+	defer gotReply()
 	defer listen(conn, func(b []byte) {
 		if len(b) > 0 && b[0] == reply {
-			heard()
+			gotReply()
 		}
 	})()
 	id := uint16(rand.Uint32())
@@ -109,7 +109,7 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 		return false, err
 	}
 	select {
-	case <-waiting.Done():
+	case <-replyCtx.Done():
 		return true, ctx.Err()
 	case <-time.After(probeTimeout):
 		return false, nil
@@ -124,13 +124,13 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 		open bool
 	}
 	// above the ports that Linux gives to clients
-	from := layers.TCPPort(61000 + rand.N(4000))
+	srcPort := layers.TCPPort(61000 + rand.N(4000))
 	sequence := rand.Uint32()
 	replies := make(chan reply, len(ports))
 	pending := slices.Sorted(slices.Values(ports))
 	defer listen(conn, func(b []byte) {
 		var in layers.TCP
-		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != from || !in.ACK ||
+		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != srcPort || !in.ACK ||
 			in.Ack != sequence+1 {
 			return
 		}
@@ -140,7 +140,7 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 		}
 	})()
 	out := layers.TCP{
-		SrcPort: from,
+		SrcPort: srcPort,
 		Seq:     sequence,
 		SYN:     true,
 		Window:  64240,
@@ -149,18 +149,18 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	if err := out.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
 		return nil, err
 	}
-	got := portStates{}
+	states := portStates{}
 	for range 2 {
-		for _, port := range got.unanswered(ports) {
+		for _, port := range states.unanswered(ports) {
 			out.DstPort = layers.TCPPort(port)
 			if err := p.send(ctx, conn, to, &out); err != nil {
 				return nil, err
 			}
 		}
-		for timeout := time.After(probeTimeout); timeout != nil && len(got) < len(ports); {
+		for timeout := time.After(probeTimeout); timeout != nil && len(states) < len(ports); {
 			select {
 			case r := <-replies:
-				got[r.port] = r.open
+				states[r.port] = r.open
 			case <-timeout:
 				timeout = nil
 			case <-ctx.Done():
@@ -168,5 +168,5 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 			}
 		}
 	}
-	return got, nil
+	return states, nil
 }

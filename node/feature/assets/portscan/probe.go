@@ -43,25 +43,25 @@ type Target struct {
 type portStates map[uint16]bool
 
 // Probe scans one address. The caller must still set the sighting's time and its list of probed ports.
-func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
-	s := asset.Sighting{Addr: v.Addr, Source: asset.Scan, Silent: true}
-	alive, err := p.ping(ctx, v.Addr)
+func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, error) {
+	s := asset.Sighting{Addr: target.Addr, Source: asset.Scan, Silent: true}
+	alive, err := p.ping(ctx, target.Addr)
 	if err != nil {
 		return s, err
 	}
-	if v.Brief && !alive {
-		if got, err := p.scanPorts(ctx, v.Addr, likeliestPorts(v.Ports)); err != nil || len(got) == 0 {
+	if target.Brief && !alive {
+		if states, err := p.scanPorts(ctx, target.Addr, likeliestPorts(target.Ports)); err != nil || len(states) == 0 {
 			return s, err
 		}
 	}
-	got, err := p.scanPorts(ctx, v.Addr, v.Ports)
+	got, err := p.scanPorts(ctx, target.Addr, target.Ports)
 	if err != nil {
 		return s, err
 	}
-	unconfirmed := slices.DeleteFunc(got.unanswered(v.Known), func(port uint16) bool {
-		return !slices.Contains(v.Ports, port)
+	unconfirmed := slices.DeleteFunc(got.unanswered(target.Known), func(port uint16) bool {
+		return !slices.Contains(target.Ports, port)
 	})
-	more, err := p.connectScan(ctx, v.Addr, unconfirmed)
+	more, err := p.connectScan(ctx, target.Addr, unconfirmed)
 	if err != nil {
 		return s, err
 	}
@@ -71,15 +71,15 @@ func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
 		if !got[port] || len(s.Services) == asset.ServicesMax {
 			continue
 		}
-		g, err := p.grabBanner(ctx, netip.AddrPortFrom(v.Addr, port))
+		result, err := p.grabBanner(ctx, netip.AddrPortFrom(target.Addr, port))
 		if err != nil {
 			return s, err
 		}
-		g.service.Port = port
-		g.service.Transport = "tcp"
-		s.Services = append(s.Services, g.service)
-		s.OS = cmp.Or(s.OS, g.system)
-		s.Names = append(s.Names, g.names...)
+		result.service.Port = port
+		result.service.Transport = "tcp"
+		s.Services = append(s.Services, result.service)
+		s.OS = cmp.Or(s.OS, result.osName)
+		s.Names = append(s.Names, result.names...)
 	}
 	return s, ctx.Err()
 }
@@ -107,27 +107,27 @@ func (p *Prober) scanPorts(ctx context.Context, to netip.Addr, ports []uint16) (
 
 func (p *Prober) connectScan(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
 	var mu sync.Mutex
-	got := portStates{}
-	all, running := errgroup.WithContext(ctx)
-	all.SetLimit(maxConcurrentConns)
+	states := portStates{}
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(maxConcurrentConns)
 	for _, port := range ports {
-		if running.Err() != nil {
+		if groupCtx.Err() != nil {
 			break
 		}
-		all.Go(func() error {
-			conn, refused, err := p.dial(running, netip.AddrPortFrom(to, port))
+		group.Go(func() error {
+			conn, refused, err := p.dial(groupCtx, netip.AddrPortFrom(to, port))
 			if conn != nil {
 				_ = conn.Close() // nothing was written
 			}
 			if conn != nil || refused {
 				mu.Lock()
 				defer mu.Unlock()
-				got[port] = !refused
+				states[port] = !refused
 			}
 			return err
 		})
 	}
-	return got, cmp.Or(all.Wait(), ctx.Err())
+	return states, cmp.Or(group.Wait(), ctx.Err())
 }
 
 // dial returns a nil connection and a nil error if the port is closed or unreachable. An error means a local failure,
