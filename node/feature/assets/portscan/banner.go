@@ -97,6 +97,7 @@ func readBanner(conn net.Conn, payload string) (result banner) {
 	answer := make([]byte, maxResponseBytes)
 	_ = conn.SetReadDeadline(time.Now().Add(probeTimeout / 4))
 	n, _ := conn.Read(answer)
+	// The server did not speak first, so send the request.
 	if _ = conn.SetReadDeadline(time.Time{}); n == 0 {
 		_, _ = io.WriteString(conn, payload)
 		n, _ = conn.Read(answer)

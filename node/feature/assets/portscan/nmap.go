@@ -38,6 +38,7 @@ func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]
 	return readNmap(report)
 }
 
+// portRanges formats sorted ports as a list of ranges, such as "22-22,80-82".
 func portRanges(ports []uint16) string {
 	var parts []string
 	for i := 0; i < len(ports); i++ {
@@ -64,6 +65,7 @@ type nmapService struct {
 	CPEs    []string `xml:"cpe"`
 }
 
+// readNmap parses nmap's XML report. A host counts as silent if all its ports are filtered.
 func readNmap(report []byte) (list []asset.Sighting, err error) {
 	var run struct {
 		Hosts []struct {
@@ -89,6 +91,7 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 			}
 		}
 		for _, p := range h.Ports {
+			// Others holds the states of the ports that nmap only summarizes. Add those of the listed ports.
 			h.Others = append(h.Others, p.Is)
 			if p.Is.State == "open" {
 				s.Services = append(s.Services, p.Service.toOpenPort(p.Number))

@@ -123,7 +123,7 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 		port uint16
 		open bool
 	}
-	// above the ports that Linux gives to clients
+	// The source port is above the range that Linux gives to clients.
 	srcPort := layers.TCPPort(61000 + rand.N(4000))
 	sequence := rand.Uint32()
 	replies := make(chan reply, len(ports))
@@ -139,6 +139,7 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 			replies <- reply{uint16(in.SrcPort), in.SYN}
 		}
 	})()
+	// The option announces a maximum segment size of 1460 bytes.
 	out := layers.TCP{
 		SrcPort: srcPort,
 		Seq:     sequence,

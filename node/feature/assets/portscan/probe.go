@@ -93,6 +93,7 @@ func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
 	few := min(len(ports), len(usual))
 	ranked := slices.Clone(ports)
+	// The usual ports sort first, because all others have the index -1.
 	slices.SortStableFunc(ranked, func(a, b uint16) int { return slices.Index(usual, b) - slices.Index(usual, a) })
 	return ranked[:few]
 }
