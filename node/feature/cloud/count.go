@@ -62,7 +62,7 @@ type meter struct {
 	wake      chan struct{}
 }
 
-func (m *meter) count(e *event.Event) {
+func (m *meter) countFlow(e *event.Event) {
 	if e.Kind != event.KindFlow {
 		return
 	}
@@ -124,24 +124,24 @@ func (svc *Service) writeTraffic(now time.Time) error {
 		return nil
 	}
 	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/3600)
-	t, _, err := svc.traffic.Get(svc.cfg.Site, key)
+	stored, _, err := svc.traffic.Get(svc.cfg.Site, key)
 	if err != nil {
 		return err
 	}
-	for i, c := range t.Pairs {
+	for i, c := range stored.Pairs {
 		if more := volumes[c.zonePair]; more != nil {
-			t.Pairs[i].add(*more)
+			stored.Pairs[i].add(*more)
 			delete(volumes, c.zonePair)
 		}
 	}
-	for w, v := range volumes {
-		t.Pairs = append(t.Pairs, pairVolume{w, *v})
+	for pair, v := range volumes {
+		stored.Pairs = append(stored.Pairs, pairVolume{pair, *v})
 	}
 	return svc.traffic.Put(key, hourlyTraffic{
 		Node:      svc.cfg.Node,
 		Last:      now,
-		Pairs:     t.Pairs[:min(len(t.Pairs), zonePairsMax)],
-		Truncated: t.Truncated || truncated || len(t.Pairs) > zonePairsMax,
+		Pairs:     stored.Pairs[:min(len(stored.Pairs), zonePairsMax)],
+		Truncated: stored.Truncated || truncated || len(stored.Pairs) > zonePairsMax,
 	})
 }
 

@@ -20,9 +20,9 @@ const (
 type feedCursor struct {
 	Until time.Time       `json:"until"`
 	Seen  map[uint64]bool `json:"seen"` // hashes of the items in the last window, which the next window overlaps
-	// After an interrupted read, the window ends at End, and the part after Rest has been processed.
-	Rest time.Time `json:"rest,omitzero"`
-	End  time.Time `json:"end,omitzero"`
+	// After an interrupted read, the window ends at End, and the part after UnreadEnd has been processed.
+	UnreadEnd time.Time `json:"rest,omitzero"`
+	End       time.Time `json:"end,omitzero"`
 }
 
 // feed is a list from a cloud's API that is read in overlapping time windows.
@@ -39,13 +39,13 @@ type feed[T any] struct {
 // when the whole window has been handled.
 func (f feed[T]) poll(ctx context.Context, r *reader) error {
 	key := r.tenant.ID + "/" + f.name
-	last, _, err := r.cursors.Get(r.cfg.Site, key)
+	cursor, _, err := r.cursors.Get(r.cfg.Site, key)
 	if err != nil {
 		return err
 	}
-	from := cmp.Or(last.Until, r.now)
-	end := cmp.Or(last.End, from.Add(min(r.now.Sub(from), maxCatchUpWindow)))
-	to := cmp.Or(last.Rest, end)
+	from := cmp.Or(cursor.Until, r.now)
+	end := cmp.Or(cursor.End, from.Add(min(r.now.Sub(from), maxCatchUpWindow)))
+	to := cmp.Or(cursor.UnreadEnd, end)
 	limited, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	items, listErr := f.list(limited, from.Add(-f.lag), to)
@@ -57,7 +57,7 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 	var fresh []T
 	for _, item := range items {
 		h := f.hash(item)
-		if !last.Seen[h] && !seen[h] {
+		if !cursor.Seen[h] && !seen[h] {
 			fresh = append(fresh, item)
 		}
 		seen[h] = true
@@ -69,15 +69,15 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 	}
 
 	next := feedCursor{Until: end, Seen: seen}
-	switch rest := f.unreadEnd(items, from.Add(-f.lag), to); {
-	case listErr == nil, tooMany && !rest.After(from): // another read would return the same items, or only the overlap
-	case rest.IsZero():
-		next = feedCursor{Until: from, Seen: seen, Rest: last.Rest, End: last.End}
+	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
+	case listErr == nil, tooMany && !unreadEnd.After(from): // another read would return the same items, or only the overlap
+	case unreadEnd.IsZero():
+		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}
 	default:
-		next = feedCursor{Until: from, Seen: seen, Rest: rest, End: end}
+		next = feedCursor{Until: from, Seen: seen, UnreadEnd: unreadEnd, End: end}
 		for _, item := range items {
 			// cannot appear in a later window
-			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
+			if at := f.at(item); at.After(unreadEnd.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
 				delete(seen, f.hash(item))
 			}
 		}
@@ -85,8 +85,8 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 			listErr = nil // nothing is lost: the rest is read next time
 		}
 	}
-	if unfinished := listErr != nil && !tooMany || !next.Rest.IsZero(); unfinished || !last.Rest.IsZero() {
-		for h := range last.Seen {
+	if unfinished := listErr != nil && !tooMany || !next.UnreadEnd.IsZero(); unfinished || !cursor.UnreadEnd.IsZero() {
+		for h := range cursor.Seen {
 			if len(seen) < seenMax { // beyond this limit a log may be stored twice
 				seen[h] = true
 			}

@@ -25,10 +25,10 @@ const (
 
 // tenantSummary is the data about a tenant that is replicated to the sites above.
 type tenantSummary struct {
-	Name     string       `json:"name"`
-	Platform string       `json:"platform"`
-	Unread   bool         `json:"unread,omitempty"`
-	VPCs     []vpcSummary `json:"vpcs"`
+	Name       string       `json:"name"`
+	Platform   string       `json:"platform"`
+	SyncFailed bool         `json:"unread,omitempty"`
+	VPCs       []vpcSummary `json:"vpcs"`
 }
 
 type vpcSummary struct {
@@ -38,33 +38,33 @@ type vpcSummary struct {
 }
 
 func (r *reader) summarizeTenant() tenantSummary {
-	o := tenantSummary{Name: r.tenant.Name, Platform: r.tenant.Platform, Unread: r.reading.Failures > 0}
+	summary := tenantSummary{Name: r.tenant.Name, Platform: r.tenant.Platform, SyncFailed: r.reading.Failures > 0}
 	for _, v := range r.mergeVPCs(r.tenant) {
-		c := vpcSummary{VPC: v}
+		vpc := vpcSummary{VPC: v}
 		for _, in := range r.Instances {
 			if in.VPC == v.ID {
-				c.Instances = c.Instances + 1
-				c.Public = c.Public + min(len(in.Public), 1)
+				vpc.Instances = vpc.Instances + 1
+				vpc.Public = vpc.Public + min(len(in.Public), 1)
 			}
 		}
-		o.VPCs = append(o.VPCs, c)
+		summary.VPCs = append(summary.VPCs, vpc)
 	}
 	if r.tenant.Provider != "" {
-		return o
+		return summary
 	}
 	for _, m := range r.cfg.KnownMachines() { // without an API, the tenant's machines are those seen in traffic
 		tenant, vpc, _ := strings.Cut(m.Zone, "/")
 		if tenant != r.tenant.ID {
 			continue
 		}
-		if i := slices.IndexFunc(o.VPCs, func(c vpcSummary) bool { return c.ID == vpc }); i >= 0 {
-			o.VPCs[i].Instances++
+		if i := slices.IndexFunc(summary.VPCs, func(c vpcSummary) bool { return c.ID == vpc }); i >= 0 {
+			summary.VPCs[i].Instances++
 			if m.Exposed() {
-				o.VPCs[i].Public++
+				summary.VPCs[i].Public++
 			}
 		}
 	}
-	return o
+	return summary
 }
 
 // Filter selects the subject of a Posture. Empty fields do not filter.
@@ -77,13 +77,13 @@ type Filter struct {
 // Stats holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. Traffic between two of them
 // counts for both, and once for a row that contains both.
 type Stats struct {
-	Key       string `json:"key"`
-	Name      string `json:"name,omitempty"`
-	Note      string `json:"note,omitempty" doc:"what it belongs to"`
-	Unread    bool   `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
-	Instances int    `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
-	Public    int    `json:"public"`
-	Alerts    [4]int `json:"alerts" doc:"critical first"`
+	Key        string `json:"key"`
+	Name       string `json:"name,omitempty"`
+	Note       string `json:"note,omitempty" doc:"what it belongs to"`
+	SyncFailed bool   `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
+	Instances  int    `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
+	Public     int    `json:"public"`
+	Alerts     [4]int `json:"alerts" doc:"critical first"`
 	Volume
 }
 
@@ -201,28 +201,28 @@ func findByKey(list []*Stats, key string) *Stats {
 
 func (b *postureBuilder) view(name string) *Stats { return findByKey(b.Views, name) }
 
-func (b *postureBuilder) addTenant(key string, o tenantSummary) {
-	wholeTenant := b.Within == "" || b.Within == o.Platform || b.Within == key
+func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
+	wholeTenant := b.Within == "" || b.Within == summary.Platform || b.Within == key
 	if !wholeTenant && !strings.HasPrefix(b.Within, key+"/") {
 		return
 	}
-	platform := findByKey(b.Platforms, o.Platform)
-	tenant := &Stats{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
+	platform := findByKey(b.Platforms, summary.Platform)
+	tenant := &Stats{Key: key, Name: summary.Name, Note: summary.Platform, SyncFailed: summary.SyncFailed}
 	if platform == nil {
-		platform = &Stats{Key: o.Platform, Name: o.Platform}
+		platform = &Stats{Key: summary.Platform, Name: summary.Platform}
 		b.Platforms = append(b.Platforms, platform)
 	}
 	b.Tenants = append(b.Tenants, tenant)
-	platform.Unread = platform.Unread || o.Unread
+	platform.SyncFailed = platform.SyncFailed || summary.SyncFailed
 	if wholeTenant {
 		b.rows[key+"/"] = []*Stats{platform, tenant}
 	}
-	for _, v := range o.VPCs[:min(len(o.VPCs), 2*vpcsMax)] {
+	for _, v := range summary.VPCs[:min(len(summary.VPCs), 2*vpcsMax)] {
 		vpc := &Stats{
-			Key:    key + "/" + v.ID,
-			Name:   cmp.Or(v.Name, v.ID),
-			Note:   strings.Join(append([]string{o.Name}, v.Networks...), " "),
-			Unread: o.Unread,
+			Key:        key + "/" + v.ID,
+			Name:       cmp.Or(v.Name, v.ID),
+			Note:       strings.Join(append([]string{summary.Name}, v.Networks...), " "),
+			SyncFailed: summary.SyncFailed,
 		}
 		if !wholeTenant && b.Within != vpc.Key {
 			continue
@@ -246,11 +246,11 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 		if len(b.Instances) == instancesShown || findByKey(b.Tenants, key) == nil {
 			continue
 		}
-		h, _, err := b.service.resources.Get(b.service.cfg.Site, id)
+		resources, _, err := b.service.resources.Get(b.service.cfg.Site, id)
 		if err != nil {
 			return err
 		}
-		for _, in := range h.Instances {
+		for _, in := range resources.Instances {
 			if b.rows[key+"/"+in.VPC] != nil && len(b.Instances) < instancesShown &&
 				(b.View != zone.Boundary.String() || len(in.Public) > 0) {
 				b.Instances = append(b.Instances, in)
@@ -277,20 +277,20 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 }
 
 // add calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
-func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Stats)) bool {
-	view := b.view(w.View)
-	from := b.rowsOf(origin, w.From)
-	to := b.rowsOf(origin, w.To)
+func (b *postureBuilder) add(origin identity.Site, pair zonePair, count func(*Stats)) bool {
+	view := b.view(pair.View)
+	from := b.rowsOf(origin, pair.From)
+	to := b.rowsOf(origin, pair.To)
 	if view == nil || len(from)+len(to) == 0 {
 		return false
 	}
 	count(view)
 	for _, rows := range [][]*Stats{from, to} {
-		if w.View == zone.InterVPC.String() && len(rows) == 3 {
+		if pair.View == zone.InterVPC.String() && len(rows) == 3 {
 			b.interVPC[rows[2]] = true
 		}
 	}
-	if b.View != "" && b.View != w.View {
+	if b.View != "" && b.View != pair.View {
 		return false
 	}
 	for i, row := range slices.Concat(from, to) {
@@ -306,9 +306,9 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 		return true
 	}
 	probe := &Probe{Node: it.Origin.String() + "/" + it.Value.Node, Last: it.Value.Last}
-	for _, c := range it.Value.Pairs {
-		if b.add(it.Origin, c.zonePair, func(f *Stats) { f.add(c.Volume) }) {
-			probe.add(c.Volume)
+	for _, pair := range it.Value.Pairs {
+		if b.add(it.Origin, pair.zonePair, func(f *Stats) { f.add(pair.Volume) }) {
+			probe.add(pair.Volume)
 		}
 	}
 	if probe.Flows == 0 {
@@ -330,30 +330,30 @@ func addLevels(to *[4]int, more [4]int) {
 }
 
 func (b *postureBuilder) addAlerts(ctx context.Context) error {
-	t := &b.service.threats
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.dropBefore(b.since)
+	threats := &b.service.threats
+	threats.mu.Lock()
+	defer threats.mu.Unlock()
+	threats.dropBefore(b.since)
 	if len(b.Tenants) > 0 {
-		complete, err := b.service.cfg.Alerts(ctx, b.since, t.count)
+		complete, err := b.service.cfg.Alerts(ctx, b.since, threats.count)
 		if err != nil {
 			return err
 		}
-		b.Incomplete = b.Incomplete || !complete || t.lastOverflow.After(b.since)
+		b.Incomplete = b.Incomplete || !complete || threats.lastOverflow.After(b.since)
 	}
 	sources := map[string]int{}
 	targets := map[string]int{}
-	for k, c := range t.buckets {
+	for k, bucket := range threats.buckets {
 		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
-		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Stats) { addLevels(&f.Alerts, c.levels) }) {
+		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Stats) { addLevels(&f.Alerts, bucket.levels) }) {
 			continue
 		}
-		addLevels(&b.Hours[hour].Levels, c.levels)
-		b.Latest = newest(append(b.Latest, c.latest...))
-		for a, n := range c.sources {
+		addLevels(&b.Hours[hour].Levels, bucket.levels)
+		b.Latest = newest(append(b.Latest, bucket.latest...))
+		for a, n := range bucket.sources {
 			sources[a] += n
 		}
-		for a, n := range c.targets {
+		for a, n := range bucket.targets {
 			targets[a] += n
 		}
 	}

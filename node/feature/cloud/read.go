@@ -38,26 +38,26 @@ const (
 
 // Reading is the result of the last sync with a tenant's cloud.
 type Reading struct {
-	Of       uint32            `json:"of" doc:"the version of the tenant"`
-	At       time.Time         `json:"at,omitzero"`
-	Acts     int               `json:"acts" doc:"taken so far"`
-	Findings int               `json:"findings"`
-	Errors   map[string]string `json:"errors,omitempty" doc:"of assets, logs or findings"`
-	Failures int               `json:"failures,omitempty" doc:"readings in a row that had any"`
+	TenantVersion uint32            `json:"of" doc:"the version of the tenant"`
+	At            time.Time         `json:"at,omitzero"`
+	AuditEvents   int               `json:"acts" doc:"taken so far"`
+	Findings      int               `json:"findings"`
+	Errors        map[string]string `json:"errors,omitempty" doc:"of assets, logs or findings"`
+	Failures      int               `json:"failures,omitempty" doc:"readings in a row that had any"`
 }
 
 func (svc *Service) readAll(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := svc.tenants.Watch()
 		tenants, err := svc.tenants.All()
-		var all errgroup.Group
-		all.SetLimit(maxConcurrentTenants)
+		var group errgroup.Group
+		group.SetLimit(maxConcurrentTenants)
 		for _, t := range tenants {
-			all.Go(func() error {
+			group.Go(func() error {
 				return task.Catch(func() error { return svc.read(ctx, t, svc.cfg.Docs.Clock.Now()) })
 			})
 		}
-		if err := all.Wait(); err != nil && ctx.Err() == nil {
+		if err := group.Wait(); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
 		}
 		var later <-chan time.Time
@@ -86,7 +86,7 @@ type reader struct {
 func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
 	r := reader{Service: svc, tenant: t, now: now}
 	r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID)
-	if err != nil || !svc.cfg.IsLeader() || r.reading.Of == t.Version && now.Sub(r.reading.At) < syncInterval {
+	if err != nil || !svc.cfg.IsLeader() || r.reading.TenantVersion == t.Version && now.Sub(r.reading.At) < syncInterval {
 		return err
 	}
 	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
@@ -109,10 +109,10 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 			}
 		}
 	}
-	if still, _ := svc.tenants.Get(t.ID); still == nil || ctx.Err() != nil {
+	if current, _ := svc.tenants.Get(t.ID); current == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	r.reading.Of = t.Version
+	r.reading.TenantVersion = t.Version
 	r.reading.At = now
 	r.reading.Errors = failed
 	r.reading.Failures++
@@ -133,28 +133,28 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 func (r *reader) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	var h tenantResources
-	h.Networks, err = r.cloud.Networks(ctx)
+	var resources tenantResources
+	resources.Networks, err = r.cloud.Networks(ctx)
 	if err != nil {
 		return err
 	}
-	if len(h.Networks) > vpcsMax ||
-		slices.ContainsFunc(h.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
+	if len(resources.Networks) > vpcsMax ||
+		slices.ContainsFunc(resources.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
 		return fmt.Errorf("the cloud names more than %d VPCs, or one without a proper ID", vpcsMax)
 	}
-	h.Instances, err = r.cloud.Instances(ctx)
+	resources.Instances, err = r.cloud.Instances(ctx)
 	if err != nil {
 		return err
 	}
-	if !reflect.DeepEqual(h, r.tenantResources) {
-		if err := r.resources.Put(r.tenant.ID, h); err != nil {
+	if !reflect.DeepEqual(resources, r.tenantResources) {
+		if err := r.resources.Put(r.tenant.ID, resources); err != nil {
 			return err
 		}
-		r.tenantResources, err = h, r.updateZones()
+		r.tenantResources, err = resources, r.updateZones()
 	}
 	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
 	var sightings []asset.Sighting
-	for _, in := range h.Instances {
+	for _, in := range resources.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
 			if vpc := r.tenant.ID + "/" + in.VPC; in.Running && r.owns(vpc, a) {
 				sightings = append(sightings, asset.Sighting{
@@ -213,12 +213,12 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 		id:   func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
 		at:   func(a provider.AuditEvent) time.Time { return a.At },
 	}
-	regional.handle = func(acts []provider.AuditEvent) error {
-		if err := recordEvents(ctx, r, acts, actEvent); err != nil {
+	regional.handle = func(events []provider.AuditEvent) error {
+		if err := recordEvents(ctx, r, events, fillAuditEvent); err != nil {
 			return err
 		}
-		r.reading.Acts += len(acts)
-		for _, a := range acts {
+		r.reading.AuditEvents += len(events)
+		for _, a := range events {
 			if !a.Failed && a.StopsTrail {
 				r.raise(&alert.Alert{
 					Time:  r.plausibleTime(a.At),
@@ -242,7 +242,7 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 var loginActions = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
 	iamuserssologinsuccess iamuserssologinfailed`)
 
-func actEvent(e *event.Event, a provider.AuditEvent) time.Time {
+func fillAuditEvent(e *event.Event, a provider.AuditEvent) time.Time {
 	category := "configuration"
 	outcome := "success"
 	if slices.Contains(loginActions, strings.ToLower(a.Name)) {
@@ -271,7 +271,7 @@ func (r *reader) syncFindings(ctx context.Context) error {
 		id:   func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) },
 	}
 	findings.handle = func(all []provider.Finding) error {
-		if err := recordEvents(ctx, r, all, findingEvent); err != nil {
+		if err := recordEvents(ctx, r, all, fillFindingEvent); err != nil {
 			return err
 		}
 		r.reading.Findings += len(all)
@@ -303,7 +303,7 @@ func (r *reader) syncFindings(ctx context.Context) error {
 	return findings.poll(ctx, r)
 }
 
-func findingEvent(e *event.Event, f provider.Finding) time.Time {
+func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
 	e.Str(event.EventCategory, "intrusion_detection")
 	e.Str(event.EventCode, f.Kind)
 	e.Str(event.TraceID, f.ID)
@@ -334,11 +334,11 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 }
 
 // raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
-func (r *reader) raise(a *alert.Alert, chinese, vpc string, class zone.Kind) {
+func (r *reader) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
 	a.Detector = Detector
 	a.Entity = "cloud:" + r.tenant.ID
 	a.Severity = int(a.Grade)
-	a.Metadata = map[string][]string{"title_zh": {chinese}}
+	a.Metadata = map[string][]string{"title_zh": {titleZH}}
 	path := zone.Path{Dst: &zone.Zone{Name: r.tenant.ID + "/" + vpc}, Class: class}
 	if class == zone.InVPC {
 		path.Src = path.Dst

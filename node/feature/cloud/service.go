@@ -88,10 +88,10 @@ type Service struct {
 	meter     meter
 	threats   threatCounter
 
-	mu      sync.Mutex
-	owners  prefixOwners
-	tapped  bool
-	zoneErr error // why the VPCs could not be added to the zones
+	mu              sync.Mutex
+	owners          prefixOwners
+	countingTraffic bool
+	zoneErr         error // why the VPCs could not be added to the zones
 }
 
 // New returns a Service. It reads nothing until it is used.

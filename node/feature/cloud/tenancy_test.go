@@ -152,7 +152,7 @@ func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
 			t.Errorf("%d alerts, want %d", len(s.alerts), want)
 		}
 	}
-	if p := must(s.Posture(t.Context(), Filter{})); len(p.Instances) != 2 || !p.Tenants[0].Unread {
+	if p := must(s.Posture(t.Context(), Filter{})); len(p.Instances) != 2 || !p.Tenants[0].SyncFailed {
 		t.Errorf("%+v", p)
 	}
 }

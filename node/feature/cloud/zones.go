@@ -73,7 +73,7 @@ func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen
 func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, owners prefixOwners, err error) {
 	owners = prefixOwners{}
 	for _, id := range slices.Sorted(maps.Keys(tenants)) {
-		h, _, err := svc.resources.Get(svc.cfg.Site, id)
+		resources, _, err := svc.resources.Get(svc.cfg.Site, id)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -81,7 +81,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 		for _, v := range tenants[id].VPCs {
 			anywhere[v.ID] = parsePrefixes(v.Networks)
 		}
-		for _, in := range h.Instances {
+		for _, in := range resources.Instances {
 			for _, a := range in.Private {
 				owners.add(id+"/"+in.VPC, hostPrefix(a))
 			}
@@ -89,7 +89,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 				anywhere[in.VPC] = append(anywhere[in.VPC], hostPrefix(a))
 			}
 		}
-		for _, v := range h.mergeVPCs(tenants[id]) {
+		for _, v := range resources.mergeVPCs(tenants[id]) {
 			z := zone.Zone{Name: id + "/" + v.ID, Kind: zone.InVPC, Anywhere: anywhere[v.ID]}
 			if v.Management {
 				z.Kind = zone.Management
@@ -130,12 +130,12 @@ func (svc *Service) updateZones() error {
 	wanted := len(zones) > 0 ||
 		slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
-	case wanted && !svc.tapped:
-		svc.cfg.SetDetector(engine.Tap(svc.meter.count))
-	case !wanted && svc.tapped:
+	case wanted && !svc.countingTraffic:
+		svc.cfg.SetDetector(engine.Tap(svc.meter.countFlow))
+	case !wanted && svc.countingTraffic:
 		svc.cfg.SetDetector(nil)
 	}
-	svc.tapped = wanted
+	svc.countingTraffic = wanted
 	return svc.zoneErr
 }
 

@@ -102,7 +102,7 @@ func tenantsText(x assettext.Text, list []cloud.Connection) string {
 			t.Platform,
 			command.Word(t.Provider),
 			assettext.FormatTime(r.At),
-			r.Acts,
+			r.AuditEvents,
 			r.Findings,
 			x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])),
 		}
@@ -122,7 +122,7 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 			if heading == "view" {
 				key = x.T(key)
 			}
-			if f.Unread {
+			if f.SyncFailed {
 				key += x.T(" (unread)")
 			}
 			return []any{
