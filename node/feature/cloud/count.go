@@ -23,7 +23,8 @@ const (
 	trafficFlushInterval = time.Minute
 )
 
-// zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC.
+// zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC, whose zone is named
+// tenant/vpc. View is the kind of traffic: boundary, in-vpc, inter-vpc or management.
 type zonePair struct {
 	From string `json:"from,omitempty"`
 	To   string `json:"to,omitempty"`
@@ -62,6 +63,7 @@ type meter struct {
 	wake      chan struct{}
 }
 
+// countFlow adds a flow event to the volume of its zone pair, if either zone is a VPC.
 func (m *meter) countFlow(e *event.Event) {
 	if e.Kind != event.KindFlow {
 		return
@@ -113,6 +115,7 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 	}
 }
 
+// writeTraffic adds the volumes in memory to this node's stored traffic of the current hour.
 func (svc *Service) writeTraffic(now time.Time) error {
 	svc.meter.mu.Lock()
 	volumes := svc.meter.volumes
@@ -182,6 +185,8 @@ func (tc *threatCounter) dropBefore(before time.Time) {
 	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/3600 })
 }
 
+// count adds an alert to the bucket of its zone pair and hour. It ignores an alert that involves no VPC or has overlong
+// zone labels. The caller holds mu.
 func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
 	k := alertBucketKey{

@@ -16,16 +16,19 @@ const (
 	seenMax     = 25_000
 )
 
-// feedCursor records how far a feed has been processed.
+// feedCursor records how far a feed has been processed. Everything before Until is done. The next window starts there,
+// less the feed's lag.
 type feedCursor struct {
 	Until time.Time       `json:"until"`
 	Seen  map[uint64]bool `json:"seen"` // hashes of the items in the last window, which the next window overlaps
-	// After an interrupted read, the window ends at End, and the part after UnreadEnd has been processed.
+	// UnreadEnd and End are set after an interrupted read. Lists arrive newest first, so the part of the window from
+	// UnreadEnd to End has been processed, and the part before UnreadEnd has not.
 	UnreadEnd time.Time `json:"rest,omitzero"`
 	End       time.Time `json:"end,omitzero"`
 }
 
-// feed is a list from a cloud's API that is read in overlapping time windows.
+// feed is a list from a cloud's API that is read in time windows. The windows overlap by lag, the maximum delay with
+// which the cloud lists an item.
 type feed[T any] struct {
 	name   string
 	lag    time.Duration
@@ -70,13 +73,15 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 
 	next := feedCursor{Until: end, Seen: seen}
 	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
-	case listErr == nil, tooMany && !unreadEnd.After(from): // another read would return the same items, or only the overlap
+	case listErr == nil, tooMany && !unreadEnd.After(from): // Advance to the next window: this one is complete, or another read would return the same items or only the overlap.
+	// The read failed and the unread part is unknown, so repeat it.
 	case unreadEnd.IsZero():
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}
 	default:
+		// The newer part of the window was read. Continue with the older part next time.
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: unreadEnd, End: end}
 		for _, item := range items {
-			// cannot appear in a later window
+			// Forget the items that cannot appear in a later window.
 			if at := f.at(item); at.After(unreadEnd.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
 				delete(seen, f.hash(item))
 			}
@@ -85,6 +90,7 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 			listErr = nil // nothing is lost: the rest is read next time
 		}
 	}
+	// If this window takes more than one read, keep the hashes from earlier reads too.
 	if unfinished := listErr != nil && !tooMany || !next.UnreadEnd.IsZero(); unfinished || !cursor.UnreadEnd.IsZero() {
 		for h := range cursor.Seen {
 			if len(seen) < seenMax { // beyond this limit a log may be stored twice

@@ -71,19 +71,24 @@ func (r *reader) summarizeTenant() tenantSummary {
 type Filter struct {
 	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Within string       `query:"within" maxLength:"256" doc:"the key of a platform, a tenant or a VPC"`
-	View   string       `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
+	// View restricts the result to one kind of traffic. Posture.Views still covers all four kinds.
+	View string `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
 }
 
-// Stats holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. Traffic between two of them
-// counts for both, and once for a row that contains both.
+// Stats holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. A view is a kind of traffic:
+// boundary, in-vpc, inter-vpc or management. Traffic between two rows counts for both, and once for a row that contains
+// both.
 type Stats struct {
-	Key        string `json:"key"`
-	Name       string `json:"name,omitempty"`
+	Key  string `json:"key"`
+	Name string `json:"name,omitempty"`
+	// Note names a tenant's platform, or a VPC's tenant and networks.
 	Note       string `json:"note,omitempty" doc:"what it belongs to"`
 	SyncFailed bool   `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
-	Instances  int    `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
-	Public     int    `json:"public"`
-	Alerts     [4]int `json:"alerts" doc:"critical first"`
+	// Instances counts machines, and Public those with a public address. The boundary view counts only public machines,
+	// and the inter-vpc view only the machines of VPCs with such traffic or alerts.
+	Instances int    `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
+	Public    int    `json:"public"`
+	Alerts    [4]int `json:"alerts" doc:"critical first"`
 	Volume
 }
 
@@ -96,18 +101,21 @@ type Probe struct {
 
 // Posture summarizes the traffic and alerts of clouds over the last 24 hours.
 type Posture struct {
-	Views      []*Stats            `json:"views"`
-	Platforms  []*Stats            `json:"platforms" doc:"the worst first, as tenants and VPCs"`
-	Tenants    []*Stats            `json:"tenants"`
-	VPCs       []*Stats            `json:"vpcs"`
-	Hours      []triage.Bar        `json:"hours"`
-	Sources    []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
-	Targets    []directory.Group   `json:"targets"`
-	Latest     []Threat            `json:"latest"`
-	Instances  []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
-	Probes     []*Probe            `json:"probes" doc:"not for tenants"`
-	Incomplete bool                `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
-	ZoneError  string              `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
+	Views []*Stats `json:"views"`
+	// Platforms, Tenants and VPCs are sorted by their alert counts, the most severe first.
+	Platforms []*Stats     `json:"platforms" doc:"the worst first, as tenants and VPCs"`
+	Tenants   []*Stats     `json:"tenants"`
+	VPCs      []*Stats     `json:"vpcs"`
+	Hours     []triage.Bar `json:"hours"`
+	// Sources and Targets are the addresses with the most alerts. If there are very many, the counts are lower bounds.
+	Sources   []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
+	Targets   []directory.Group   `json:"targets"`
+	Latest    []Threat            `json:"latest"`
+	Instances []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
+	// Probes is empty in the posture shown to a tenant.
+	Probes     []*Probe `json:"probes" doc:"not for tenants"`
+	Incomplete bool     `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
+	ZoneError  string   `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
 }
 
 // Posture summarizes all tenants.
@@ -141,6 +149,8 @@ type postureBuilder struct {
 	interVPC    map[*Stats]bool            // VPCs with traffic or alerts to or from other VPCs
 }
 
+// posture builds the posture of the tenants that f selects and include accepts. include gets this site's tenant with
+// the same ID, which may be nil for another site's tenant.
 func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
 	s := &postureBuilder{
 		Posture: Posture{
@@ -201,6 +211,8 @@ func findByKey(list []*Stats, key string) *Stats {
 
 func (b *postureBuilder) view(name string) *Stats { return findByKey(b.Views, name) }
 
+// addTenant creates the rows of a tenant, its platform and its VPCs, as far as the filter selects them. key is
+// site/tenant.
 func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 	wholeTenant := b.Within == "" || b.Within == summary.Platform || b.Within == key
 	if !wholeTenant && !strings.HasPrefix(b.Within, key+"/") {
@@ -286,6 +298,7 @@ func (b *postureBuilder) add(origin identity.Site, pair zonePair, count func(*St
 	}
 	count(view)
 	for _, rows := range [][]*Stats{from, to} {
+		// A known VPC has three rows: its platform, its tenant and itself.
 		if pair.View == zone.InterVPC.String() && len(rows) == 3 {
 			b.interVPC[rows[2]] = true
 		}
@@ -294,6 +307,7 @@ func (b *postureBuilder) add(origin identity.Site, pair zonePair, count func(*St
 		return false
 	}
 	for i, row := range slices.Concat(from, to) {
+		// A row that contains both ends is counted once.
 		if i < len(from) || !slices.Contains(from, row) {
 			count(row)
 		}

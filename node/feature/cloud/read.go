@@ -38,14 +38,18 @@ const (
 
 // Reading is the result of the last sync with a tenant's cloud.
 type Reading struct {
-	TenantVersion uint32            `json:"of" doc:"the version of the tenant"`
-	At            time.Time         `json:"at,omitzero"`
-	AuditEvents   int               `json:"acts" doc:"taken so far"`
-	Findings      int               `json:"findings"`
-	Errors        map[string]string `json:"errors,omitempty" doc:"of assets, logs or findings"`
-	Failures      int               `json:"failures,omitempty" doc:"readings in a row that had any"`
+	TenantVersion uint32    `json:"of" doc:"the version of the tenant"`
+	At            time.Time `json:"at,omitzero"`
+	// AuditEvents and Findings count the items read in all syncs so far.
+	AuditEvents int `json:"acts" doc:"taken so far"`
+	Findings    int `json:"findings"`
+	// Errors holds the error of each part that failed: "assets", "logs" or "findings".
+	Errors map[string]string `json:"errors,omitempty" doc:"of assets, logs or findings"`
+	// Failures counts the consecutive syncs that had an error.
+	Failures int `json:"failures,omitempty" doc:"readings in a row that had any"`
 }
 
+// readAll syncs each tenant's cloud whenever that is due, until ctx ends.
 func (svc *Service) readAll(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := svc.tenants.Watch()
@@ -109,6 +113,7 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 			}
 		}
 	}
+	// Store nothing if the tenant was removed during the sync.
 	if current, _ := svc.tenants.Get(t.ID); current == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -179,6 +184,7 @@ func (r *reader) plausibleTime(at time.Time) time.Time {
 	return at
 }
 
+// recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
 func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*event.Event, T) time.Time) error {
 	var e event.Event
 	for chunk := range slices.Chunk(items, 500) {
@@ -314,7 +320,8 @@ func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
 	return f.At
 }
 
-// locate returns the VPC of a finding, if known, and the view that it belongs to.
+// locate returns the VPC of a finding, if known, and the kind of traffic, which follows from the finding's source
+// address.
 func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
 	for _, in := range r.Instances {
 		if in.ID == f.Instance || vpc == "" && slices.Contains(in.Private, f.Host) {

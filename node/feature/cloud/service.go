@@ -38,18 +38,21 @@ type Tenant struct {
 	docstore.Head
 	Name     string `json:"name" maxLength:"64" doc:"of the customer"`
 	Platform string `json:"platform" maxLength:"64" doc:"what the cloud is called"`
-	Unit     string `json:"unit,omitempty" maxLength:"64" doc:"of the directory: its people see this tenant"`
-	VPCs     []VPC  `json:"vpcs,omitempty" doc:"what the cloud's API does not tell"`
+	// Unit is the organisational unit in the directory whose members may see this tenant.
+	Unit string `json:"unit,omitempty" maxLength:"64" doc:"of the directory: its people see this tenant"`
+	// VPCs holds the details that users enter because the cloud's API does not report them.
+	VPCs []VPC `json:"vpcs,omitempty" doc:"what the cloud's API does not tell"`
 	provider.Access
 }
 
 // VPC is a virtual private cloud.
 type VPC struct {
-	ID         string   `json:"id" maxLength:"39"`
-	Name       string   `json:"name,omitempty" maxLength:"128"`
-	Networks   []string `json:"networks,omitempty" maxItems:"32"`
-	VNI        uint32   `json:"vni,omitempty" doc:"of its VXLAN or GENEVE tunnels"`
-	Management bool     `json:"management,omitempty" doc:"the cloud is run from it"`
+	ID       string   `json:"id" maxLength:"39"`
+	Name     string   `json:"name,omitempty" maxLength:"128"`
+	Networks []string `json:"networks,omitempty" maxItems:"32"`
+	VNI      uint32   `json:"vni,omitempty" doc:"of its VXLAN or GENEVE tunnels"`
+	// Management marks the VPC from which the cloud is administered.
+	Management bool `json:"management,omitempty" doc:"the cloud is run from it"`
 }
 
 // Config configures a Service.
@@ -161,7 +164,8 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
-	// a user who lacks the secret must not be able to redirect signed requests
+	// An omitted secret is kept only if the endpoint and the key are unchanged. A user who lacks the secret must not be
+	// able to redirect signed requests.
 	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID {
 		t.Secret = cmp.Or(t.Secret, old.Secret)
 	}

@@ -127,6 +127,7 @@ func (svc *Service) updateZones() error {
 	if svc.zoneErr == nil {
 		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
 	}
+	// A configured zone named tenant/vpc counts as a VPC too.
 	wanted := len(zones) > 0 ||
 		slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
