@@ -91,8 +91,8 @@ func cloudPostureCommand() command.Command {
 }
 
 // tenantsText formats a list of cloud tenants.
-func tenantsText(x assettext.Text, list []cloud.Connection) string {
-	return assettext.Table(x, list, []string{
+func tenantsText(text assettext.Text, list []cloud.Connection) string {
+	return assettext.Table(text, list, []string{
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
 	}, func(c cloud.Connection) []any {
 		t, r := c.Tenant, c.Reading
@@ -104,40 +104,40 @@ func tenantsText(x assettext.Text, list []cloud.Connection) string {
 			assettext.FormatTime(r.At),
 			r.AuditEvents,
 			r.Findings,
-			x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])),
+			text.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])),
 		}
 	})
 }
 
 // postureText formats the statistics of clouds.
-func postureText(x assettext.Text, p cloud.Posture) string {
+func postureText(text assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
-		return x.T("no tenant is known here; enter one with: fengsui cloud set\n")
+		return text.T("no tenant is known here; enter one with: fengsui cloud set\n")
 	}
 	statsTable := func(heading string, rows []*cloud.Stats) string {
-		return assettext.Table(x, rows, []string{
+		return assettext.Table(text, rows, []string{
 			heading, "machines", "public", "flows", "bytes", "critical", "high", "medium", "low",
-		}, func(f *cloud.Stats) []any {
-			key := f.Key
+		}, func(row *cloud.Stats) []any {
+			key := row.Key
 			if heading == "view" {
-				key = x.T(key)
+				key = text.T(key)
 			}
-			if f.SyncFailed {
-				key += x.T(" (unread)")
+			if row.SyncFailed {
+				key += text.T(" (unread)")
 			}
 			return []any{
-				key, f.Instances, f.Public, f.Flows, f.Bytes, f.Alerts[0], f.Alerts[1], f.Alerts[2], f.Alerts[3],
+				key, row.Instances, row.Public, row.Flows, row.Bytes, row.Alerts[0], row.Alerts[1], row.Alerts[2], row.Alerts[3],
 			}
 		}) + "\n"
 	}
-	p.ZoneError = x.Message(p.ZoneError)
+	p.ZoneError = text.Message(p.ZoneError)
 	if p.Incomplete {
-		p.ZoneError += x.T(" not everything is counted")
+		p.ZoneError += text.T(" not everything is counted")
 	}
 	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) +
-		statsTable("vpc", p.VPCs) + x.T("Probes\n") +
-		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
+		statsTable("vpc", p.VPCs) + text.T("Probes\n") +
+		assettext.Table(text, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
 			return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes}
 		}) +
-		x.Facts("trouble", p.ZoneError)
+		text.Facts("trouble", p.ZoneError)
 }

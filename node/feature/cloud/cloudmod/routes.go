@@ -16,9 +16,9 @@ const (
 	RouteTenants = RouteClouds + "/tenants"
 )
 
-func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
+func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 	const tag = "clouds"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteClouds,
 		ID:      "cloud-posture",
@@ -28,7 +28,7 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 		func(ctx context.Context, in *cloud.Filter) (cloud.Posture, error) {
 			return clouds.Posture(ctx, *in)
 		})
-	dispatchmod.HandleWithService(s, disp, tag, api.Operation{
+	dispatchmod.HandleWithService(router, disp, tag, api.Operation{
 		Method:     "GET",
 		Path:       RouteClouds + "/mine",
 		ID:         "own-cloud-posture",
@@ -36,14 +36,14 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 		OwnAccount: true,
 		Summary:    "The same for the tenants of one's own unit",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *cloud.Filter) (cloud.Posture, error) {
-			units, _, err := o.UnitsAndRoles(&api.CallerOf(ctx).Session.Account)
+		func(ctx context.Context, dispatcher *dispatch.Service, in *cloud.Filter) (cloud.Posture, error) {
+			units, _, err := dispatcher.UnitsAndRoles(&api.CallerOf(ctx).Session.Account)
 			if err != nil {
 				return cloud.Posture{}, err
 			}
 			return clouds.PostureOf(ctx, *in, units)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteTenants,
 		ID:      "cloud-tenants",
@@ -51,7 +51,7 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 		Summary: "Tenants, and how their clouds were last read",
 	},
 		func(context.Context, *api.NoInput) ([]cloud.Connection, error) { return clouds.Connections() })
-	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{
+	dispatchmod.HandleNoContent(router, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteTenants,
 		ID:      "save-cloud-tenant",
@@ -61,7 +61,7 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 		func(ctx context.Context, _ *dispatch.Service, in *api.Body[cloud.Tenant]) error {
 			return clouds.Save(ctx, in.Body)
 		})
-	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{
+	dispatchmod.HandleNoContent(router, disp, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteTenants + "/{id}",
 		ID:      "remove-cloud-tenant",
