@@ -130,6 +130,7 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 			}
 		}) + "\n"
 	}
+	// The zone error and the note about incomplete counts share one line of the output.
 	p.ZoneError = text.Message(p.ZoneError)
 	if p.Incomplete {
 		p.ZoneError += text.T(" not everything is counted")
