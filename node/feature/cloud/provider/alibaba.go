@@ -18,11 +18,11 @@ type alibaba struct{ *client }
 
 // ActionTrail has no host of its own in these regions, by the SDK's table of endpoints.
 var (
-	trailAtCentre = strings.Fields(`cn-beijing-finance-1 cn-beijing-finance-pop cn-beijing-gov-1 cn-beijing-nu16-b01 cn-edge-1 cn-fujian cn-haidian-cm12-c01
+	trailCentralRegions = strings.Fields(`cn-beijing-finance-1 cn-beijing-finance-pop cn-beijing-gov-1 cn-beijing-nu16-b01 cn-edge-1 cn-fujian cn-haidian-cm12-c01
 		cn-hangzhou-bj-b01 cn-hangzhou-finance cn-hongkong-finance-pop cn-qingdao-nebula cn-shanghai-et15-b01 cn-shanghai-et2-b01 cn-shanghai-inner
 		cn-shenzhen-finance-1 cn-shenzhen-inner cn-shenzhen-st4-d01 cn-shenzhen-su18-b01 cn-wuhan cn-yushanfang cn-zhangbei-na61-b01
 		cn-zhangjiakou-na62-a01 cn-zhengzhou-nebula-1`)
-	trailInTokyo = []string{"ap-northeast-2-pop", "eu-west-1-oxs", "rus-west-1-pop"}
+	trailTokyoRegions = []string{"ap-northeast-2-pop", "eu-west-1-oxs", "rus-west-1-pop"}
 )
 
 // publicURL returns the URL template of a service on the public cloud.
@@ -30,9 +30,9 @@ func (a alibaba) publicURL(service string) string {
 	switch {
 	case service == "tds", // Security Center has one host for all of the mainland
 		(service == "vpc" || service == "ecs") && strings.Contains(a.Region, "-gov-"),
-		service == "actiontrail" && slices.Contains(trailAtCentre, a.Region):
+		service == "actiontrail" && slices.Contains(trailCentralRegions, a.Region):
 		return "https://{service}.aliyuncs.com"
-	case service == "actiontrail" && slices.Contains(trailInTokyo, a.Region):
+	case service == "actiontrail" && slices.Contains(trailTokyoRegions, a.Region):
 		return "https://{service}.ap-northeast-1.aliyuncs.com"
 	}
 	return "https://{service}.{region}.aliyuncs.com"

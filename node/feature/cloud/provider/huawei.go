@@ -22,7 +22,7 @@ type huawei struct{ *client }
 
 // get makes a GET request, omitting query parameters that are empty.
 func (h huawei) get(
-	ctx context.Context, service, version, path, member string, query map[string]string,
+	ctx context.Context, service, version, path, requiredField string, query map[string]string,
 ) (value, error) {
 	values := url.Values{"limit": {strconv.Itoa(pageSize)}}
 	for name, v := range query {
@@ -33,11 +33,11 @@ func (h huawei) get(
 	return h.call(ctx,
 		h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+h.Project+"/"+path+
 			"?"+values.Encode(),
-		path, member)
+		path, requiredField)
 }
 
-func (h huawei) call(ctx context.Context, address, action, member string) (value, error) {
-	return h.do(ctx, action, member, func() (*http.Request, error) {
+func (h huawei) call(ctx context.Context, address, action, requiredField string) (value, error) {
+	return h.do(ctx, action, requiredField, func() (*http.Request, error) {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 		if err != nil {
 			return nil, err
@@ -98,7 +98,7 @@ func (h huawei) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEve
 	return h.traces(ctx, "", from, to)
 }
 
-func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (acts []AuditEvent, err error) {
+func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (events []AuditEvent, err error) {
 	region := cmp.Or(h.CentralRegion, "cn-north-4")
 	if region == "none" || region == h.Region || h.Endpoint != "" && h.CentralRegion+h.CentralProject == "" {
 		return nil, nil
@@ -113,11 +113,11 @@ func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (acts
 				err)
 		}
 	}
-	acts, err = central.traces(ctx, "IAM", from, to)
+	events, err = central.traces(ctx, "IAM", from, to)
 	if err != nil {
 		err = fmt.Errorf("logins and changes of rights in %s: %w", region, err)
 	}
-	return acts, err
+	return events, err
 }
 
 // findProject asks IAM for the region's default project, which has the region's name.

@@ -46,7 +46,7 @@ func (e *cloudError) Error() string {
 
 // do makes a call, and retries while the cloud throttles. sign builds a new request for each attempt, because Alibaba
 // accepts a nonce only once.
-func (c *client) do(ctx context.Context, action, member string, sign func() (*http.Request, error)) (value, error) {
+func (c *client) do(ctx context.Context, action, requiredField string, sign func() (*http.Request, error)) (value, error) {
 	c.pace.mu.Lock()
 	defer c.pace.mu.Unlock()
 	pause := callPause
@@ -63,7 +63,7 @@ func (c *client) do(ctx context.Context, action, member string, sign func() (*ht
 		if err != nil {
 			return value{}, err
 		}
-		answer, err := c.send(r, action, member)
+		answer, err := c.send(r, action, requiredField)
 		c.pace.last = time.Now()
 		failed, ok := errors.AsType[*cloudError](err)
 		if !ok || !throttle.Temporary(failed.status, failed.code) {
@@ -77,7 +77,7 @@ func (c *client) do(ctx context.Context, action, member string, sign func() (*ht
 
 // send makes one request. A response without the given member is an error, because treating it as an empty list would
 // make a tenant's instances vanish.
-func (c *client) send(r *http.Request, action, member string) (answer value, err error) {
+func (c *client) send(r *http.Request, action, requiredField string) (answer value, err error) {
 	response, err := c.http.Do(r)
 	if err != nil {
 		return answer, fmt.Errorf("ask %s for %s: %w", r.URL.Host, action, cmp.Or(errors.Unwrap(err), err))
@@ -99,13 +99,13 @@ func (c *client) send(r *http.Request, action, member string) (answer value, err
 	if inner := answer.at("Response"); inner.v != nil {
 		answer = inner
 	}
-	if _, has := answer.members()[member]; response.StatusCode == http.StatusOK && has {
+	if _, has := answer.members()[requiredField]; response.StatusCode == http.StatusOK && has {
 		return answer, nil
 	}
 	failed.code, failed.text = answer.text("Code", "Error.Code", "error_code", "error.code"),
 		answer.text("Message", "Error.Message", "error_msg", "error.message")
 	if failed.code+failed.text == "" {
-		failed.text = "the answer has no " + member
+		failed.text = "the answer has no " + requiredField
 	}
 	return value{}, failed
 }

@@ -20,7 +20,7 @@ type tencent struct{ *client }
 
 type object = map[string]any
 
-func (t tencent) call(ctx context.Context, service, version, action, member string, parameters object) (value, error) {
+func (t tencent) call(ctx context.Context, service, version, action, requiredField string, parameters object) (value, error) {
 	body, err := json.Marshal(parameters)
 	if err != nil {
 		return value{}, err
@@ -30,7 +30,7 @@ func (t tencent) call(ctx context.Context, service, version, action, member stri
 	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" {
 		public = "https://{service}.{region}.tencentcloudapi.com"
 	}
-	return t.do(ctx, action, member, func() (*http.Request, error) {
+	return t.do(ctx, action, requiredField, func() (*http.Request, error) {
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, public)+"/",
 			bytes.NewReader(body))
 		if err != nil {
@@ -45,7 +45,7 @@ func (t tencent) call(ctx context.Context, service, version, action, member stri
 	})
 }
 
-func (t tencent) pages(ctx context.Context, service, version, action, member string, parameters object) pager {
+func (t tencent) pages(ctx context.Context, service, version, action, listField string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
 		parameters["Offset"] = number * pageSize
 		parameters["Limit"] = pageSize
@@ -53,8 +53,8 @@ func (t tencent) pages(ctx context.Context, service, version, action, member str
 			parameters["Offset"] = strconv.Itoa(number * pageSize)
 			parameters["Limit"] = strconv.Itoa(pageSize)
 		}
-		answer, err := t.call(ctx, service, version, action, member, parameters)
-		items := answer.list(member)
+		answer, err := t.call(ctx, service, version, action, listField, parameters)
+		items := answer.list(listField)
 		return items, nextIfFull(items), err
 	}
 }
@@ -87,11 +87,11 @@ func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
 // AuditEvents falls back to Guangzhou if CloudAudit does not serve the tenant's region.
 func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	const fallback = "ap-guangzhou"
-	acts, err := t.events(ctx, from, to)
+	events, err := t.events(ctx, from, to)
 	if failed, ok := errors.AsType[*cloudError](err); ok && failed.code == "UnsupportedRegion" && t.Region != fallback {
 		return tencent{t.withRegion(fallback)}.events(ctx, from, to)
 	}
-	return acts, err
+	return events, err
 }
 
 func (tencent) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
@@ -136,15 +136,15 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
 	const version, pending = "2018-02-28", "4"
 	levels := map[string]alert.Level{"1": alert.Low, "2": alert.Medium, "3": alert.High, "4": alert.Critical}
-	during := func(which string, end time.Time) object {
+	timeFilter := func(prefix string, end time.Time) object {
 		return object{
 			"Filters": []object{
-				{"Name": which + "BeginTime", "Values": []string{formatChinaTime(from)}},
-				{"Name": which + "EndTime", "Values": []string{formatChinaTime(end)}},
+				{"Name": prefix + "BeginTime", "Values": []string{formatChinaTime(from)}},
+				{"Name": prefix + "EndTime", "Values": []string{formatChinaTime(end)}},
 			},
 		}
 	}
-	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", during("Create", to)),
+	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", timeFilter("Create", to)),
 		func(v value) Finding {
 			return Finding{
 				ID:       v.text("Id"),
@@ -162,8 +162,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 	}
 	// Attacks are selected by their last attempt, because a guess may succeed days after the first. The last attempt of
 	// a running attack advances during the query, so the window ends an hour later.
-	guessing, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList",
-		"BruteAttackList", during("Modify", to.Add(time.Hour))), func(v value) Finding {
+	bruteForce, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList",
+		"BruteAttackList", timeFilter("Modify", to.Add(time.Hour))), func(v value) Finding {
 		f := Finding{
 			ID:       v.text("Id"),
 			At:       v.time("ModifyTime", "CreateTime"),
@@ -182,5 +182,5 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 		}
 		return f
 	})
-	return append(malware, guessing...), err
+	return append(malware, bruteForce...), err
 }
