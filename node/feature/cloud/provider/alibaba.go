@@ -16,7 +16,8 @@ import (
 // alibaba reads VPC, ECS, ActionTrail and Security Center.
 type alibaba struct{ *client }
 
-// ActionTrail has no host of its own in these regions, by the SDK's table of endpoints.
+// ActionTrail has no host of its own in these regions, according to the SDK's table of endpoints. They use the central
+// host or the one in Tokyo.
 var (
 	trailCentralRegions = strings.Fields(`cn-beijing-finance-1 cn-beijing-finance-pop cn-beijing-gov-1 cn-beijing-nu16-b01 cn-edge-1 cn-fujian cn-haidian-cm12-c01
 		cn-hangzhou-bj-b01 cn-hangzhou-finance cn-hongkong-finance-pop cn-qingdao-nebula cn-shanghai-et15-b01 cn-shanghai-et2-b01 cn-shanghai-inner
@@ -81,6 +82,8 @@ func (a alibaba) Networks(ctx context.Context) ([]Network, error) {
 		})
 }
 
+// Instances implements Cloud. In field paths, a dot selects a member, and "a/b" selects member b of every item of the
+// list a.
 func (a alibaba) Instances(ctx context.Context) ([]Instance, error) {
 	const interfaces = "NetworkInterfaces.NetworkInterface/"
 	return collect(a.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance",

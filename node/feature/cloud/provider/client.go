@@ -62,6 +62,7 @@ func (c *client) withRegion(region string) *client {
 	return &other
 }
 
+// baseURL fills in the service and region of a URL template: the configured endpoint, or else public.
 func (c *client) baseURL(service, public string) string {
 	return strings.NewReplacer("{service}", service,
 		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
@@ -79,6 +80,7 @@ func nextIfFull(items []value) string {
 	return "more"
 }
 
+// collect fetches all pages and converts each item with read. On an error it also returns the items read so far.
 func collect[T any](page pager, read func(value) T) (all []T, err error) {
 	token := ""
 	for number := range itemsMax / pageSize {
@@ -199,6 +201,7 @@ func (v value) prefixes(paths ...string) (list []netip.Prefix) {
 // time reads seconds or milliseconds since 1970, RFC 3339, or a date and time without a zone.
 func (v value) time(paths ...string) time.Time {
 	text := v.text(paths...)
+	// A number this large is in milliseconds.
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 1e11 {
 		return time.UnixMilli(n).UTC()
 	} else if err == nil {

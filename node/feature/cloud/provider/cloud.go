@@ -65,14 +65,20 @@ type Finding struct {
 
 // Access holds the settings and credentials for reaching an account.
 type Access struct {
+	// Provider is empty for a cloud that is not read through an API, and whose VPCs users describe instead.
 	Provider string `json:"provider,omitempty" enum:",alibaba,huawei,tencent" doc:"none: it is described by hand"`
 	Region   string `json:"region,omitempty" maxLength:"64"`
 	Project  string `json:"project,omitempty" maxLength:"64" doc:"Huawei's project ID"`
+	// Endpoint is the URL template of a dedicated cloud. It defaults to the public cloud.
 	Endpoint string `json:"endpoint,omitempty" maxLength:"256" doc:"of a dedicated cloud, such as https://{service}.{region}.cloud.example.gov.cn; none: the public one"`
-	Roots    string `json:"roots,omitempty" maxLength:"16384" doc:"PEM by which the endpoint is believed, instead of the system's"`
-	KeyID    string `json:"key_id,omitempty" maxLength:"128"`
-	Secret   string `json:"secret,omitempty" maxLength:"256" doc:"is never given out; a change without it keeps it"`
+	// Roots holds the PEM root certificates that verify the endpoint. It defaults to the system's roots.
+	Roots string `json:"roots,omitempty" maxLength:"16384" doc:"PEM by which the endpoint is believed, instead of the system's"`
+	KeyID string `json:"key_id,omitempty" maxLength:"128"`
+	// Secret is never returned by the API. An update that omits it keeps the stored secret.
+	Secret string `json:"secret,omitempty" maxLength:"256" doc:"is never given out; a change without it keeps it"`
 
+	// CentralRegion is where Huawei records the audit events of IAM, and "none" skips them. It defaults to cn-north-4.
+	// On a dedicated cloud they are skipped unless this field or CentralProject is set.
 	CentralRegion  string `json:"central_region,omitempty" maxLength:"64" doc:"where Huawei records IAM's traces; default: cn-north-4, on a dedicated cloud none; 'none' reads none"`
 	CentralProject string `json:"central_project,omitempty" maxLength:"64" doc:"the project ID in that region; default: IAM is asked for it"`
 }

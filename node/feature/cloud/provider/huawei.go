@@ -20,7 +20,8 @@ import (
 // huawei reads VPC, ECS, Cloud Trace Service and Host Security Service. Each of them paginates differently.
 type huawei struct{ *client }
 
-// get makes a GET request, omitting query parameters that are empty.
+// get makes a GET request, omitting query parameters that are empty. A response without the top-level field
+// requiredField is an error.
 func (h huawei) get(
 	ctx context.Context, service, version, path, requiredField string, query map[string]string,
 ) (value, error) {
@@ -100,6 +101,8 @@ func (h huawei) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEve
 
 func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (events []AuditEvent, err error) {
 	region := cmp.Or(h.CentralRegion, "cn-north-4")
+	// There is nothing to read if the feature is off, if AuditEvents already covers the central region, or if a
+	// dedicated cloud has none configured.
 	if region == "none" || region == h.Region || h.Endpoint != "" && h.CentralRegion+h.CentralProject == "" {
 		return nil, nil
 	}

@@ -44,8 +44,8 @@ func (e *cloudError) Error() string {
 	return fmt.Sprintf("ask for %s: status %d: %s", e.action, e.status, strings.TrimSpace(e.code+" "+e.text))
 }
 
-// do makes a call, and retries while the cloud throttles. sign builds a new request for each attempt, because Alibaba
-// accepts a nonce only once.
+// do makes a call, and retries while the cloud throttles. A response without the top-level field requiredField is an
+// error. sign builds a new request for each attempt, because Alibaba accepts a nonce only once.
 func (c *client) do(ctx context.Context, action, requiredField string, sign func() (*http.Request, error)) (value, error) {
 	c.pace.mu.Lock()
 	defer c.pace.mu.Unlock()
@@ -75,8 +75,8 @@ func (c *client) do(ctx context.Context, action, requiredField string, sign func
 	return value{}, fmt.Errorf("%w (tried %d times)", throttled, triesMax)
 }
 
-// send makes one request. A response without the given member is an error, because treating it as an empty list would
-// make a tenant's instances vanish.
+// send makes one request. A response without requiredField is an error, because treating it as an empty list would make
+// a tenant's instances vanish.
 func (c *client) send(r *http.Request, action, requiredField string) (answer value, err error) {
 	response, err := c.http.Do(r)
 	if err != nil {
@@ -96,6 +96,7 @@ func (c *client) send(r *http.Request, action, requiredField string) (answer val
 		failed.text = fmt.Sprintf("no JSON of at most %d MiB: %v", responseBytesMax>>20, err)
 		return value{}, failed
 	}
+	// Tencent wraps every response in this field.
 	if inner := answer.at("Response"); inner.v != nil {
 		answer = inner
 	}
