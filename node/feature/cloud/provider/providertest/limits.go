@@ -40,9 +40,9 @@ func (s *Server) TooFast() int {
 // checkLimits returns the status and the error code for a call that exceeds a limit. Rates are measured by the signed
 // time, so that they also hold under a test's fake clock.
 func (s *Server) checkLimits(c call) (status int, code string) {
-	second := fmt.Sprint(c.action, c.signed.Unix())
-	s.calls[second]++
-	tooFast := s.calls[second] > cmp.Or(callsPerSecond[c.action], 20)
+	rateKey := fmt.Sprint(c.action, c.signed.Unix())
+	s.calls[rateKey]++
+	tooFast := s.calls[rateKey] > cmp.Or(callsPerSecond[c.action], 20)
 	if tooFast {
 		s.tooFast++
 	}
@@ -59,7 +59,7 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 			"alibaba": "Throttling.User",
 			"tencent": "RequestLimitExceeded",
 		}[s.Provider]
-	case c.size() > cmp.Or(pageMax[c.action], 100):
+	case c.pageSize() > cmp.Or(pageMax[c.action], 100):
 		return http.StatusBadRequest, "InvalidParameter"
 	case c.action == "DescribeEvents" && !slices.Contains(auditRegions, c.Header.Get("X-TC-Region")):
 		return http.StatusBadRequest, "UnsupportedRegion"
@@ -70,7 +70,7 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 	return 0, ""
 }
 
-func (c call) size() int {
+func (c call) pageSize() int {
 	n, _ := strconv.Atoi(c.get("MaxResults", "PageSize", "Limit", "limit")) // 0 means the default
 	return n
 }

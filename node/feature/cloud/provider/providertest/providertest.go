@@ -34,11 +34,11 @@ type Server struct {
 	provider.Access
 	answers map[string]json.RawMessage // by service, action and, for later pages, token
 
-	mu      sync.Mutex
-	acts    []provider.AuditEvent
-	busy    func(action string) bool
-	calls   map[string]int // by action and second, and by nonce
-	tooFast int
+	mu          sync.Mutex
+	auditEvents []provider.AuditEvent
+	busy        func(action string) bool
+	calls       map[string]int // by action and second, and by nonce
+	tooFast     int
 }
 
 // Serve emulates a cloud until the test ends.
@@ -109,7 +109,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, status, code)
 	case c.action == "projects":
 		_ = json.NewEncoder(w).Encode(object{"projects": []object{{"id": CentralProject, "name": CentralRegion}}})
-	case s.acts != nil && slices.Contains([]string{"actiontrail", "cts", "cloudaudit"}, service):
+	case s.auditEvents != nil && slices.Contains([]string{"actiontrail", "cts", "cloudaudit"}, service):
 		_ = json.NewEncoder(w).Encode(s.trailPage(c))
 	default:
 		_, _ = w.Write(s.answers[strings.TrimSpace(service+" "+c.action+" "+c.get("NextToken", "next"))])

@@ -19,11 +19,11 @@ type object = map[string]any
 
 // Record adds events to the audit trail. From then on, the server pages through the recorded events by time, newest
 // first, instead of serving the fixed response.
-func (s *Server) Record(acts ...provider.AuditEvent) {
+func (s *Server) Record(events ...provider.AuditEvent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.acts = append(s.acts, acts...)
-	slices.SortStableFunc(s.acts, func(a, b provider.AuditEvent) int { return b.At.Compare(a.At) })
+	s.auditEvents = append(s.auditEvents, events...)
+	slices.SortStableFunc(s.auditEvents, func(a, b provider.AuditEvent) int { return b.At.Compare(a.At) })
 }
 
 func (s *Server) parseTime(text string) time.Time {
@@ -35,18 +35,18 @@ func (s *Server) parseTime(text string) time.Time {
 func (s *Server) trailPage(c call) object {
 	from := s.parseTime(c.get("StartTime", "from"))
 	to := s.parseTime(c.get("EndTime", "to"))
-	acts := slices.DeleteFunc(slices.Clone(s.acts), func(a provider.AuditEvent) bool {
+	events := slices.DeleteFunc(slices.Clone(s.auditEvents), func(a provider.AuditEvent) bool {
 		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
 		return elsewhere || a.At.Before(from) || a.At.After(to)
 	})
 	first, _ := strconv.Atoi(c.get("NextToken", "next")) // no token means the first page
-	end := min(first+cmp.Or(c.size(), 10), len(acts))
+	end := min(first+cmp.Or(c.pageSize(), 10), len(events))
 	next := ""
-	if end < len(acts) {
+	if end < len(events) {
 		next = strconv.Itoa(end)
 	}
 	page := []object{}
-	for _, a := range acts[min(first, end):end] {
+	for _, a := range events[min(first, end):end] {
 		page = append(page, map[string]object{
 			"alibaba": {
 				"eventId":     a.ID,
