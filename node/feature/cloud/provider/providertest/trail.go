@@ -32,6 +32,7 @@ func (s *Server) parseTime(text string) time.Time {
 	return map[string]time.Time{"alibaba": at, "huawei": time.UnixMilli(n), "tencent": time.Unix(n, 0)}[s.Provider]
 }
 
+// trailPage returns the requested page of the recorded audit events, in the provider's format.
 func (s *Server) trailPage(c call) object {
 	from := s.parseTime(c.get("StartTime", "from"))
 	to := s.parseTime(c.get("EndTime", "to"))
