@@ -93,8 +93,8 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 }
 
 // raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen.
-func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, before, after *Asset) {
-	if len(v.Flaws) == 0 && v.Leaked == nil {
+func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict, before, after *Asset) {
+	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
 		return
 	}
 	g := grader{scheme: c.Scheme()}
@@ -117,20 +117,20 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, befor
 			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
 		}
 	}
-	if v.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
+	if verdict.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
 		return
 	}
 	var en, zh []string
-	for _, l := range g.scheme.LabelsOf(v.Leaked) {
+	for _, l := range g.scheme.LabelsOf(verdict.Leaked) {
 		class := g.scheme.Class(l.Class)
 		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)),
 			append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
 	}
 	loginState := bilingual{"with a login", "已登录"}
 	a.Rule = Leak
-	if v.Anonymous {
+	if verdict.Anonymous {
 		loginState = (bilingual{"without a login", "未登录"})
-		if v.Leaked.People() >= criticalLeakPeople {
+		if verdict.Leaked.People() >= criticalLeakPeople {
 			a.Grade = alert.Critical
 		}
 	}

@@ -70,7 +70,7 @@ func hashID(names ...string) string {
 
 // gradedView is an immutable snapshot of the catalogue with grades applied.
 type gradedView struct {
-	from    viewInputs
+	inputs  viewInputs
 	grader  grader
 	assets  []*Asset            // without their fields; vulnerable ones first, then by grade
 	tables  map[string][]*Asset // by lower-case name, with and without schema
@@ -93,14 +93,14 @@ func (c *Catalog) currentView() (*gradedView, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	from := viewInputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
+	inputs := viewInputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
 	c.mu.Unlock()
-	if v := c.latest.Load(); v != nil && v.from == from {
+	if v := c.latest.Load(); v != nil && v.inputs == inputs {
 		return v, nil
 	}
 	v := &gradedView{
-		from:    from,
-		grader:  newGrader(from.scheme, corrections),
+		inputs:  inputs,
+		grader:  newGrader(inputs.scheme, corrections),
 		tables:  map[string][]*Asset{},
 		sources: sources,
 	}

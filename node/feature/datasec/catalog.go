@@ -55,7 +55,7 @@ type Catalog struct {
 	sources     *docstore.Collection[*Source]
 	corrections *docstore.Collection[*Correction]
 	assets      *lwwstore.Collection[Asset]
-	rounds      *lwwstore.Collection[Round]
+	scans       *lwwstore.Collection[Round]
 	summaries   *lwwstore.Collection[Summary]
 
 	endpoints atomic.Int64 // stored or pending; written by the listener
@@ -64,22 +64,22 @@ type Catalog struct {
 	latest       atomic.Pointer[gradedView]
 	changed      chan struct{} // signals that the summaries need an update
 
-	mu      sync.Mutex
-	found   map[string]*Asset // this site's assets from the observation store, by ID
-	changes uint64
+	mu         sync.Mutex
+	assetsByID map[string]*Asset // this site's assets from the observation store, by ID
+	changes    uint64
 }
 
 // New opens the catalogue.
 func New(cfg Config) (*Catalog, error) {
 	c := &Catalog{
-		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), found: map[string]*Asset{},
+		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), assetsByID: map[string]*Asset{},
 		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
 		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
 		assets: lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{
 			Name:             "data-assets",
 			MaxKeysPerOrigin: assetsMax,
 		}),
-		rounds: lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{
+		scans: lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{
 			Name:             "data-rounds",
 			MaxKeysPerOrigin: 2 * sourcesMax,
 		}),
@@ -95,9 +95,9 @@ func New(cfg Config) (*Catalog, error) {
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.found[it.Key] = &it.Value
+		c.assetsByID[it.Key] = &it.Value
 		if it.Deleted {
-			delete(c.found, it.Key)
+			delete(c.assetsByID, it.Key)
 		}
 		c.changes++
 		c.notifyChanged()
@@ -115,14 +115,14 @@ func (c *Catalog) notifyChanged() {
 func (c *Catalog) stored(id string) *Asset {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.found[id]
+	return c.assetsByID[id]
 }
 
 // storedWhere returns the stored assets for which wanted returns true.
 func (c *Catalog) storedWhere(wanted func(*Asset) bool) (list []*Asset) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, a := range c.found {
+	for _, a := range c.assetsByID {
 		if wanted(a) {
 			list = append(list, a)
 		}
@@ -199,11 +199,11 @@ func (c *Catalog) Run(ctx context.Context) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	parts := task.Group{Stop: stop}
-	parts.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&searcher{Catalog: c}).searchDue) })
-	parts.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.changed, c.updateSummaries) })
-	parts.Go(func() { (&listener{Catalog: c}).run(ctx) })
-	parts.Wait()
+	workers := task.Group{Stop: stop}
+	workers.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&scanner{Catalog: c}).scanDue) })
+	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.changed, c.updateSummaries) })
+	workers.Go(func() { (&listener{Catalog: c}).run(ctx) })
+	workers.Wait()
 	return nil
 }
 

@@ -84,7 +84,7 @@ func newGrader(scheme *dataclass.Scheme, corrections map[string]*Correction) gra
 // grade gives an asset the highest grade of its fields, and one more for personal data in bulk.
 func (g grader) grade(a Asset) Asset {
 	a.Fields = slices.Clone(a.Fields)
-	personal := 0
+	personalGrade := 0
 	for i := range a.Fields {
 		f := &a.Fields[i]
 		f.Correction = g.corrections[fieldKey{a.ID, f.Name}]
@@ -98,7 +98,7 @@ func (g grader) grade(a Asset) Asset {
 		if class := g.scheme.Class(f.Class); class != nil {
 			f.Grade = cmp.Or(f.Grade, class.Grade)
 			if class.Category == dataclass.Personal {
-				personal = max(personal, f.Grade)
+				personalGrade = max(personalGrade, f.Grade)
 			}
 			a.Classes = append(a.Classes, f.Class)
 		}
@@ -111,8 +111,8 @@ func (g grader) grade(a Asset) Asset {
 	a.Correction = g.corrections[fieldKey{a.ID, ""}]
 	if a.Correction != nil {
 		a.Grade = a.Correction.Grade
-	} else if a.Rows >= g.scheme.Bulk && personal == a.Grade && personal > dataclass.Public &&
-		personal < dataclass.HighlySensitive {
+	} else if a.Rows >= g.scheme.Bulk && personalGrade == a.Grade && personalGrade > dataclass.Public &&
+		personalGrade < dataclass.HighlySensitive {
 		a.Grade, a.Bulk = a.Grade+1, true
 	}
 	return a

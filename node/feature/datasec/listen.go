@@ -105,25 +105,25 @@ func (l *listener) flush(ctx context.Context) error {
 func (l *listener) handleCall(call *apiwatch.Call) {
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
-	v := l.evaluator.Call(l.Scheme(), call)
+	verdict := l.evaluator.Call(l.Scheme(), call)
 	source := l.watched[call.Source]
-	if source == nil || source.excludes(v.Path) {
+	if source == nil || source.excludes(verdict.Path) {
 		return
 	}
-	id := hashID(source.ID, v.Endpoint)
-	notable := len(v.Flaws) > 0 || len(v.Labels) > 0
+	id := hashID(source.ID, verdict.Endpoint)
+	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
 	before, known := l.pending[id]
 	if old := l.stored(id); !known && old != nil {
 		before, known = *old, true
 	}
 	if !known {
-		if !v.IsAPI && !notable {
+		if !verdict.IsAPI && !notable {
 			return
 		}
-		before = Asset{ID: id, Source: source.ID, Kind: Endpoint, Name: v.Endpoint, Server: call.Server.String()}
+		before = Asset{ID: id, Source: source.ID, Kind: Endpoint, Name: verdict.Endpoint, Server: call.Server.String()}
 	}
-	after, changed := before.applyVerdict(v, l.cfg.Docs.Clock.Now())
-	l.raiseCallAlerts(call, v, &before, &after)
+	after, changed := before.applyVerdict(verdict, l.cfg.Docs.Clock.Now())
+	l.raiseCallAlerts(call, verdict, &before, &after)
 	if !known {
 		if n, limit := int(l.endpoints.Load()),
 			cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*limit || n >= limit && !notable {
@@ -145,18 +145,18 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 }
 
 // applyVerdict returns an endpoint's state after one more call, and whether the change is worth storing.
-func (a *Asset) applyVerdict(v apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
+func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(f Vulnerability) bool {
-		return now.Sub(f.Seen) > vulnerabilityTTL || f.Type == apiwatch.NoLogin && v.Guarded
+		return now.Sub(f.Seen) > vulnerabilityTTL || f.Type == apiwatch.NoLogin && verdict.Guarded
 	})
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
-	for _, kind := range slices.Sorted(maps.Keys(v.Flaws)) {
+	for _, kind := range slices.Sorted(maps.Keys(verdict.Flaws)) {
 		if f := after.findVulnerability(kind); f == nil {
 			after.Vulnerabilities = append(after.Vulnerabilities, Vulnerability{
 				Type:      kind,
-				Parameter: v.Flaws[kind],
+				Parameter: verdict.Flaws[kind],
 				Level:     int(alertTypes[kind].level),
 				Since:     now,
 				Seen:      now,
@@ -166,7 +166,7 @@ func (a *Asset) applyVerdict(v apiwatch.Verdict, now time.Time) (after Asset, ch
 			f.Seen, changed = now, true
 		}
 	}
-	for _, label := range v.Labels {
+	for _, label := range verdict.Labels {
 		if len(after.Fields) < endpointFieldsMax &&
 			!slices.ContainsFunc(after.Fields, func(f Element) bool { return f.Name == label.Name }) {
 			after.Fields = append(after.Fields, Element{Label: label})

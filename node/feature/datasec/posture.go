@@ -88,7 +88,7 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	all := map[string]*Summary{}
 	for name, s := range sources { // read before the assets, so that a finished scan is counted completely
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
-		all[name].Round, err = c.lastRound(s)
+		all[name].Round, err = c.lastScan(s)
 		if err != nil {
 			return nil, err
 		}
@@ -120,15 +120,15 @@ func (c *Catalog) updateSummaries(ctx context.Context) error {
 	}
 	var deleted []string
 	err = c.summaries.Each(c.cfg.Observations.Site(), "", func(it lwwstore.Item[Summary]) bool {
-		if now, ok := changed[it.Key]; !ok {
+		if current, ok := changed[it.Key]; !ok {
 			deleted = append(deleted, it.Key)
-		} else if reflect.DeepEqual(now, it.Value) {
+		} else if reflect.DeepEqual(current, it.Value) {
 			delete(changed, it.Key)
 		}
 		return true
 	})
 	if len(deleted) > 0 {
-		err = errors.Join(err, c.rounds.Delete(deleted...), c.summaries.Delete(deleted...))
+		err = errors.Join(err, c.scans.Delete(deleted...), c.summaries.Delete(deleted...))
 	}
 	if len(changed) > 0 {
 		err = errors.Join(err, c.summaries.PutAll(changed))
@@ -204,9 +204,9 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 			p.Levels[i] = level.Count
 		}
 	}
-	top, alone := scope.Site()
-	take := func(s Summary) {
-		if scope == "" || s.Site == top || !alone && c.cfg.Tree.Contains(top, s.Site) {
+	scopeSite, siteOnly := scope.Site()
+	addSource := func(s Summary) {
+		if scope == "" || s.Site == scopeSite || !siteOnly && c.cfg.Tree.Contains(scopeSite, s.Site) {
 			p.add(s.Counts)
 			s.Classes = nil
 			p.Sources = append(p.Sources, s)
@@ -214,13 +214,13 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	}
 	own, err := c.summarise()
 	for _, name := range slices.Sorted(maps.Keys(own)) {
-		take(*own[name])
+		addSource(*own[name])
 	}
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {
 		it.Value.Site = it.Origin
 		it.Value.Name = it.Key
 		if it.Origin != c.cfg.Observations.Site() {
-			take(it.Value)
+			addSource(it.Value)
 		}
 		return true
 	}))

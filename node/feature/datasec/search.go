@@ -47,12 +47,12 @@ type Round struct {
 	Basis   string    `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
-// lastRound returns the latest scan of a source. A scan that was made with other settings or classes does not count.
-func (c *Catalog) lastRound(s *Source) (Round, error) {
+// lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
+func (c *Catalog) lastScan(s *Source) (Round, error) {
 	if s.Kind == API {
 		return Round{State: Listening}, nil
 	}
-	r, _, err := c.rounds.Get(c.cfg.Observations.Site(), s.ID)
+	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
 	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.Basis != basis {
 		r = Round{State: Waiting, Ended: r.Ended, Basis: basis}
 	}
@@ -86,8 +86,8 @@ func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	return time.Second / time.Duration(p.Rate), nil
 }
 
-// searcher runs the scans, one after another.
-type searcher struct {
+// scanner runs the scans, one after another.
+type scanner struct {
 	*Catalog
 	fileCaches map[string]fileCache // by source
 }
@@ -98,25 +98,25 @@ type fileCache map[string][]dataclass.Label
 
 var errOutdated = errors.New("the source has changed, or the leader has changed")
 
-func (s *searcher) searchDue(ctx context.Context) error {
+func (s *scanner) scanDue(ctx context.Context) error {
 	sources, err := s.sources.All()
 	if s.fileCaches == nil {
 		s.fileCaches = map[string]fileCache{}
 	}
 	maps.DeleteFunc(s.fileCaches, func(name string, _ fileCache) bool { return sources[name] == nil })
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		round, scanErr := s.lastRound(sources[name])
-		if scanErr == nil && round.isDue(sources[name]) && s.cfg.IsLeader() {
-			scanErr = (&search{searcher: s, source: sources[name], scheme: s.Scheme(), progress: round}).run(ctx)
+		last, scanErr := s.lastScan(sources[name])
+		if scanErr == nil && last.isDue(sources[name]) && s.cfg.IsLeader() {
+			scanErr = (&sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: last}).run(ctx)
 		}
 		err = errors.Join(err, scanErr)
 	}
 	return err
 }
 
-// search is one scan of one source.
-type search struct {
-	*searcher
+// sourceScan is one scan of one source.
+type sourceScan struct {
+	*scanner
 	source       *Source
 	scheme       *dataclass.Scheme
 	progress     Round
@@ -126,7 +126,7 @@ type search struct {
 	flushed      time.Time
 }
 
-func (s *search) run(ctx context.Context) error {
+func (s *sourceScan) run(ctx context.Context) error {
 	_, err := s.checkAuthorised(s.source)
 	if err != nil && s.progress.Error == err.Error() {
 		return nil
@@ -154,7 +154,7 @@ func (s *search) run(ctx context.Context) error {
 	return s.flush()
 }
 
-func (s *search) scanSource(ctx context.Context) error {
+func (s *sourceScan) scanSource(ctx context.Context) error {
 	walk := s.scanTables
 	if s.source.Kind == SMB || s.source.Kind == Folder {
 		walk = s.scanFiles
@@ -171,7 +171,7 @@ func (s *search) scanSource(ctx context.Context) error {
 }
 
 // checkAddresses refuses an authorised host name that resolves to an excluded address.
-func (s *search) checkAddresses(ctx context.Context) error {
+func (s *sourceScan) checkAddresses(ctx context.Context) error {
 	if s.source.Kind == Folder {
 		return nil
 	}
@@ -185,8 +185,8 @@ func (s *search) checkAddresses(ctx context.Context) error {
 }
 
 // beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
-func (s *search) beforeItem(ctx context.Context) error {
-	if now, err := s.sources.Get(s.source.ID); err != nil || now.Head != s.source.Head || !s.cfg.IsLeader() {
+func (s *sourceScan) beforeItem(ctx context.Context) error {
+	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
 	}
 	pause, err := s.checkAuthorised(s.source)
@@ -201,18 +201,18 @@ func (s *search) beforeItem(ctx context.Context) error {
 	}
 }
 
-func (s *search) flush() (err error) {
+func (s *sourceScan) flush() (err error) {
 	defer s.notifyChanged()
 	s.flushed = time.Now()
 	if len(s.pending) > 0 {
 		err = s.assets.PutAll(s.pending)
 		clear(s.pending)
 	}
-	return errors.Join(err, s.rounds.Put(s.source.ID, s.progress))
+	return errors.Join(err, s.scans.Put(s.source.ID, s.progress))
 }
 
 // recordAsset queues an asset for storage. An asset that cannot be read keeps its earlier fields.
-func (s *search) recordAsset(a Asset, labels []dataclass.Label) {
+func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	a.ID = hashID(s.source.ID, a.Name)
 	a.Source = s.source.ID
 	a.Seen = time.Now()
@@ -260,15 +260,15 @@ func unreadReason(err error) string {
 	return ""
 }
 
-func (s *search) scanTables(ctx context.Context) error {
-	from := s.source
+func (s *sourceScan) scanTables(ctx context.Context) error {
+	source := s.source
 	db, err := database.Open(database.Login{
-		Kind:     from.Kind,
-		Address:  from.Address,
-		Database: from.Database,
-		User:     from.User,
-		Password: from.Password,
-		TLS:      from.TLS,
+		Kind:     source.Kind,
+		Address:  source.Address,
+		Database: source.Database,
+		User:     source.User,
+		Password: source.Password,
+		TLS:      source.TLS,
 	})
 	if err != nil {
 		return err
@@ -276,11 +276,11 @@ func (s *search) scanTables(ctx context.Context) error {
 	defer func() { _ = db.Close() }() // only read from
 	tables, listErr := db.Tables(ctx)
 	if len(tables) == 0 && listErr == nil {
-		return fmt.Errorf("%s sees no table: grant it SELECT", from.User)
+		return fmt.Errorf("%s sees no table: grant it SELECT", source.User)
 	}
 	for _, t := range tables {
 		name := t.Schema + "." + t.Name
-		if from.excludes(name) || from.excludes(t.Name) {
+		if source.excludes(name) || source.excludes(t.Name) {
 			continue
 		}
 		if err := s.beforeItem(ctx); err != nil {
@@ -301,7 +301,7 @@ func (s *search) scanTables(ctx context.Context) error {
 	return listErr
 }
 
-func (s *search) openShare(ctx context.Context) (*fileshare.Share, error) {
+func (s *sourceScan) openShare(ctx context.Context) (*fileshare.Share, error) {
 	if s.source.Kind == SMB {
 		return fileshare.OpenSMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
@@ -313,21 +313,21 @@ func (s *search) openShare(ctx context.Context) (*fileshare.Share, error) {
 }
 
 // scanFiles records the files that contain classified data, and those that cannot be read.
-func (s *search) scanFiles(ctx context.Context) error {
+func (s *sourceScan) scanFiles(ctx context.Context) error {
 	share, err := s.openShare(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = share.Close() }() // only read from
-	before := s.fileCaches[s.source.ID]
-	now := fileCache{}
+	oldCache := s.fileCaches[s.source.ID]
+	newCache := fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
 			s.unlistedDirs = append(s.unlistedDirs, displayName(name)+"/")
 			return s.recordFile(share, name, nil, err)
 		}
 		key := hashID(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
-		labels, known := before[key]
+		labels, known := oldCache[key]
 		if !known {
 			if err := s.beforeItem(ctx); err != nil {
 				return err
@@ -335,17 +335,17 @@ func (s *search) scanFiles(ctx context.Context) error {
 			labels, err = Examine(ctx, s.scheme, share.Open, name)
 		}
 		if err == nil {
-			now[key] = labels
+			newCache[key] = labels
 		}
 		return cmp.Or(ctx.Err(), s.recordFile(share, name, labels, err))
 	})
-	if err == nil || len(now) > len(before) {
-		s.fileCaches[s.source.ID] = now
+	if err == nil || len(newCache) > len(oldCache) {
+		s.fileCaches[s.source.ID] = newCache
 	}
 	return err
 }
 
-func (s *search) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
+func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
 	a := Asset{Kind: File, Name: name, Unread: unreadReason(readErr)}
 	switch {
 	case readErr == nil:
