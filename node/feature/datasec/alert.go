@@ -74,7 +74,8 @@ var alertTypes = map[string]struct {
 	},
 }
 
-// raise fills in and raises an alert whose Rule is already set to its type.
+// raise fills in and raises an alert whose Rule is already set to its type. grade is the sensitivity of the asset,
+// whereas a.Grade is the severity of the alert.
 func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
 	t := alertTypes[a.Rule]
 	a.Detector = Detector
@@ -92,7 +93,8 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 	c.cfg.Raise(&a)
 }
 
-// raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen.
+// raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen. before and after are
+// the endpoint's state before and after the call.
 func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict, before, after *Asset) {
 	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
 		return
@@ -112,11 +114,13 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	}
 	for _, f := range after.Vulnerabilities {
 		a.Rule = f.Type
+		// Smaller levels are more severe, so this leaves out vulnerabilities of low severity.
 		if before.findVulnerability(f.Type) == nil && alertTypes[f.Type].level < alert.Low {
 			where := strings.TrimSuffix(after.Name+", "+f.Parameter, ", ")
 			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
 		}
 	}
+	// An endpoint that a user has graded as public cannot leak.
 	if verdict.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
 		return
 	}
@@ -158,8 +162,9 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 		return nil
 	}
 	a := alert.Alert{Rule: Misplaced}
+	// A host name or a folder leaves the address empty.
 	a.Dst, _ = netip.ParseAddrPort(s.Address)
-	if grade == dataclass.HighlySensitive { // a host name or a folder leaves the address empty
+	if grade == dataclass.HighlySensitive { // the highest data grade raises the severity
 		a.Grade = alert.High
 	}
 	c.raise(a, s.ID, grade, bilingual{
@@ -177,10 +182,11 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	add := func(f Vulnerability, status vuln.Status) {
 		t := alertTypes[f.Type]
 		list = append(list, vuln.Finding{
-			Tool:      "apis",
-			Check:     f.Type,
-			Title:     t.title.en + ": " + where,
-			TitleZH:   t.title.zh + "：" + where,
+			Tool:    "apis",
+			Check:   f.Type,
+			Title:   t.title.en + ": " + where,
+			TitleZH: t.title.zh + "：" + where,
+			// Alert levels count up from critical, and vulnerability severities count down from it.
 			Severity:  vuln.Critical - vuln.Severity(t.level-alert.Critical),
 			Status:    status,
 			Host:      vuln.Host{Address: server.Addr().String()},
@@ -200,6 +206,7 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 		}
 	}
 	for _, f := range after.Vulnerabilities {
+		// Report only those that the latest call has added or refreshed.
 		if f.Seen.Equal(after.Seen) {
 			add(f, vuln.Open)
 		}

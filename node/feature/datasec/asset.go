@@ -22,19 +22,23 @@ const (
 
 // Asset is a table, a file or an endpoint of an API.
 type Asset struct {
-	ID              string          `json:"id"`
-	Source          string          `json:"source"`
-	Kind            string          `json:"kind" enum:"table,file,endpoint"`
-	Name            string          `json:"name"`
-	Server          string          `json:"server,omitempty" doc:"address and port of an endpoint"`
-	Rows            int64           `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
+	ID     string `json:"id"`
+	Source string `json:"source"`
+	Kind   string `json:"kind" enum:"table,file,endpoint"`
+	Name   string `json:"name"`
+	Server string `json:"server,omitempty" doc:"address and port of an endpoint"`
+	// Rows is the row count of a table (an estimate above 500), or the number of people in a file.
+	Rows int64 `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
+	// Unread is the reason why the asset could not be read completely. "unlike" means that a table differs from its
+	// listing in the database's catalogue.
 	Unread          string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
 	Seen            time.Time       `json:"seen"`
 	Fields          []Element       `json:"fields,omitempty" doc:"not in lists"`
 	Vulnerabilities []Vulnerability `json:"flaws,omitempty"`
 
 	// The fields below are computed, not stored.
-	Grade      int         `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
+	Grade int `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
+	// Bulk is set if Grade was raised by one because the asset holds data about many people.
 	Bulk       bool        `json:"bulk,omitempty" doc:"it is a grade higher for the number of people in it"`
 	Classes    []string    `json:"classes,omitempty" doc:"the highest grade first"`
 	Correction *Correction `json:"correction,omitempty"`
@@ -77,6 +81,8 @@ type gradedView struct {
 	sources map[string]*Source
 }
 
+// viewInputs identifies the data from which a view was built: the change counters of three collections, and the
+// classification scheme.
 type viewInputs struct {
 	sources, corrections, assets uint64
 	scheme                       *dataclass.Scheme
@@ -144,6 +150,8 @@ type Filter struct {
 	Source string `query:"source" maxLength:"64"`
 	Class  string `query:"class" maxLength:"40"`
 	Grade  int    `query:"grade" minimum:"0" maximum:"4"`
+	// Only selects one kind of asset, or the assets that are vulnerable ("weak"), not completely read, or without a
+	// grade.
 	Only   string `query:"only" enum:"table,file,endpoint,weak,unread,ungraded"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"50000"`
@@ -157,7 +165,7 @@ func (f *Filter) matches(a *Asset) bool {
 		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))
 }
 
-// Listing is a page of assets.
+// Listing is a page of assets. Vulnerable ones come first; the rest of the order is by grade and size.
 type Listing struct {
 	Total  int     `json:"total"`
 	Assets []Asset `json:"assets" doc:"the weak first, then by grade and size"`

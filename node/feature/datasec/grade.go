@@ -11,8 +11,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Correction is a user's override of the classification. It applies to one field, to a whole asset, or to all columns
-// of one name, including those found later.
+// Correction is a user's override of the classification. It applies to one field, to a whole asset (if Field is empty),
+// or to all columns of one name, including those found later (if Asset is empty). An empty Class removes the field's
+// class, and a zero Grade selects the grade of the class.
 type Correction struct {
 	docstore.Head
 	Asset  string `json:"asset,omitempty" maxLength:"64" doc:"its ID; none: wherever there is such a column"`
@@ -27,6 +28,7 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 	switch {
 	case strings.TrimSpace(fix.Reason) == "":
 		return docstore.Invalidf("give a reason, for future reference")
+	// A correction of a whole asset needs an asset and a grade, and cannot set a class.
 	case fix.Field == "" && (fix.Asset == "" || fix.Grade == 0 || fix.Class != ""):
 		return docstore.Invalidf("name a field, or give an asset a grade")
 	case fix.Class != "" && c.Scheme().Class(fix.Class) == nil:
@@ -81,7 +83,8 @@ func newGrader(scheme *dataclass.Scheme, corrections map[string]*Correction) gra
 	return g
 }
 
-// grade gives an asset the highest grade of its fields, and one more for personal data in bulk.
+// grade gives an asset the highest grade of its fields, unless a correction sets its grade. Personal data in bulk
+// raises the grade by one, if that data determines the grade and the grade is neither the lowest nor the highest.
 func (g grader) grade(a Asset) Asset {
 	a.Fields = slices.Clone(a.Fields)
 	personalGrade := 0

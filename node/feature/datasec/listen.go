@@ -78,6 +78,7 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	} else {
 		l.cfg.SetDetector(nil)
 	}
+	// Drain the calls that are still queued in the old tap.
 	for range len(l.tap.Calls()) {
 		l.handleCall(<-l.tap.Calls())
 	}
@@ -111,6 +112,8 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 		return
 	}
 	id := hashID(source.ID, verdict.Endpoint)
+	// An endpoint is notable if it is vulnerable or returns classified data. Notable endpoints may fill twice the
+	// limit.
 	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
 	before, known := l.pending[id]
 	if old := l.stored(id); !known && old != nil {
@@ -148,6 +151,7 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
+	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one.
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(f Vulnerability) bool {
 		return now.Sub(f.Seen) > vulnerabilityTTL || f.Type == apiwatch.NoLogin && verdict.Guarded
 	})

@@ -33,6 +33,7 @@ type Counts struct {
 // untrusted.
 func addClamped(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
 
+// countName adds n to the count of name. It ignores a new name that is too long or would exceed namesMax.
 func countName(counts *map[string]int, name string, n int) {
 	if *counts == nil {
 		*counts = map[string]int{}
@@ -137,6 +138,8 @@ func (c *Catalog) updateSummaries(ctx context.Context) error {
 	if err != nil || readErr != nil {
 		return errors.Join(err, readErr)
 	}
+	// Drop the assets whose source is gone or has changed between API and scanned, and the endpoints that are excluded
+	// or have expired.
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
 		if s == nil || (s.Kind == API) != (a.Kind == Endpoint) {
@@ -155,20 +158,23 @@ type Alert struct {
 	Asset   string        `json:"asset" minLength:"1"`
 	Title   string        `json:"title"`
 	TitleZH string        `json:"title_zh,omitempty"`
-	Who     string        `json:"who,omitempty"`
-	Count   uint64        `json:"count"`
-	Last    time.Time     `json:"last"`
+	// Who is the alert's subject, or else its source address.
+	Who   string    `json:"who,omitempty"`
+	Count uint64    `json:"count"`
+	Last  time.Time `json:"last"`
 }
 
 // Posture summarizes the data security of a set of sites: assets, vulnerabilities and threats.
 type Posture struct {
 	Counts
 	Sources []Summary `json:"sources"`
-	Threats int       `json:"threats" doc:"groups of alerts that nobody has closed"`
-	Levels  [4]int    `json:"levels" doc:"those from critical to low"`
-	Alerts  []Alert   `json:"alerts" doc:"the newest 200 of them"`
-	Partial bool      `json:"partial,omitempty" doc:"older alerts are missing"`
-	Missed  uint64    `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
+	// Threats counts the alert groups that are not closed. Levels counts them by level, and Alerts lists the newest.
+	Threats int     `json:"threats" doc:"groups of alerts that nobody has closed"`
+	Levels  [4]int  `json:"levels" doc:"those from critical to low"`
+	Alerts  []Alert `json:"alerts" doc:"the newest 200 of them"`
+	Partial bool    `json:"partial,omitempty" doc:"older alerts are missing"`
+	// Missed counts the API calls that this node could not evaluate in time, or whose endpoint exceeded the limit.
+	Missed uint64 `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
 }
 
 // ThreatFilter returns the filter that selects the alerts of a posture.

@@ -21,7 +21,7 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source.
+// States of a source. Searching and Searched refer to its scan. An API source is never scanned and is always Listening.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
@@ -44,7 +44,8 @@ type Round struct {
 	Ended   time.Time `json:"ended,omitzero"`
 	Read    int       `json:"read,omitempty" doc:"tables or files"`
 	Skipped int       `json:"skipped,omitempty" doc:"files that are no documents"`
-	Basis   string    `json:"basis,omitempty" doc:"changes with the source and with the classes"`
+	// Basis is a hash of the source's version and the classification scheme that the scan used.
+	Basis string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
 // lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
@@ -128,6 +129,7 @@ type sourceScan struct {
 
 func (s *sourceScan) run(ctx context.Context) error {
 	_, err := s.checkAuthorised(s.source)
+	// The same refusal is already recorded.
 	if err != nil && s.progress.Error == err.Error() {
 		return nil
 	}
@@ -164,6 +166,7 @@ func (s *sourceScan) scanSource(ctx context.Context) error {
 			return err
 		}
 	}
+	// Drop the assets that this scan did not find again.
 	return s.drop(ctx, func(a *Asset) bool {
 		return a.Source == s.source.ID && !s.seen[a.ID] &&
 			!slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
@@ -339,6 +342,7 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 		}
 		return cmp.Or(ctx.Err(), s.recordFile(share, name, labels, err))
 	})
+	// After an interrupted scan, keep whichever cache covers more files.
 	if err == nil || len(newCache) > len(oldCache) {
 		s.fileCaches[s.source.ID] = newCache
 	}
@@ -353,6 +357,7 @@ func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Lab
 	case errors.Is(readErr, textextract.ErrNoText), errors.Is(readErr, fs.ErrNotExist),
 		errors.Is(readErr, context.Canceled):
 		s.progress.Skipped++
+	// An unknown error means a damaged file, unless the whole share has become unreachable.
 	case a.Unread == "":
 		if _, err := fs.Stat(share, "."); err != nil {
 			return fmt.Errorf("the share has stopped answering: %w", err)

@@ -38,15 +38,21 @@ var defaultPorts = map[string]string{
 // Source is a database, share, folder or API that holds data. Its ID is the name that a user gave it.
 type Source struct {
 	docstore.Head
-	Kind     string   `json:"kind" enum:"postgresql,mysql,sqlserver,oracle,smb,folder,api"`
-	Address  string   `json:"address" maxLength:"255" doc:"host and port; of a folder its path; of an API also a network"`
-	Database string   `json:"database,omitempty" maxLength:"255" doc:"or Oracle's service, or the share with a folder in it"`
-	User     string   `json:"user,omitempty" maxLength:"128"`
-	Password string   `json:"password,omitempty" maxLength:"256" doc:"never shown again; none keeps the one there is"`
-	TLS      bool     `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
-	Days     int      `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
-	Ceiling  int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
-	Exclude  []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
+	Kind string `json:"kind" enum:"postgresql,mysql,sqlserver,oracle,smb,folder,api"`
+	// Address is host:port, or the path of a folder. For an API it may also be a network.
+	Address string `json:"address" maxLength:"255" doc:"host and port; of a folder its path; of an API also a network"`
+	// Database is the database name, the Oracle service name, or an SMB share with an optional folder.
+	Database string `json:"database,omitempty" maxLength:"255" doc:"or Oracle's service, or the share with a folder in it"`
+	User     string `json:"user,omitempty" maxLength:"128"`
+	// Password is never returned. If an update leaves it empty, the stored one is kept.
+	Password string `json:"password,omitempty" maxLength:"256" doc:"never shown again; none keeps the one there is"`
+	// TLS requires a server certificate that this machine trusts.
+	TLS bool `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
+	// Days is the interval between scans. The default is 7.
+	Days int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
+	// Ceiling is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
+	Ceiling int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
+	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
 }
 
 // normalize validates the source and converts its values to their stored form.
@@ -132,11 +138,13 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 		return docstore.Invalidf("%v", err)
 	}
 	switch old, err := c.sources.Get(s.ID); {
+	// This is a new source.
 	case errors.Is(err, docstore.ErrUnknown):
 	case err != nil:
 		return err
 	case s.Version == 0 || old.Kind != s.Kind:
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
+	// There is no stored password to carry over.
 	case s.Password != "" || old.Password == "":
 	case old.Address != s.Address || old.User != s.User || old.TLS && !s.TLS:
 		return docstore.Invalidf(
@@ -159,7 +167,7 @@ func (c *Catalog) Search(ctx context.Context, name string) error {
 	if _, err := c.checkAuthorised(s); err != nil {
 		return err
 	}
-	// a new version is due for a scan by whichever node is the leader
+	// Storing the source again gives it a new version, which makes the leader scan it.
 	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s))
 }
 
