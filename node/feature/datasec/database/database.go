@@ -171,7 +171,7 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 		into[i] = &cells[i]
 	}
 	size := 0
-	row := func(rows *sql.Rows) error {
+	addRow := func(rows *sql.Rows) error {
 		count++
 		if count > 2*rowsSampled || size > sampleBytesMax {
 			return errEnough
@@ -186,13 +186,13 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 		}
 		return err
 	}
-	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), row); err == nil && count < rowsSampled {
+	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), addRow); err == nil && count < rowsSampled {
 		return columns, count, nil
 	}
 	// The first rows are the oldest and may lack data that was added later, so a large table is also sampled
 	// throughout.
 	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
-		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), row)
+		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), addRow)
 	}
 	if err == nil || errors.Is(err, errEnough) {
 		return columns, max(count, t.Rows), nil
