@@ -135,6 +135,7 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		if err := rows.Scan(&t.Schema, &t.Name, &estimate, &c.Name, &c.Type, &comment); err != nil {
 			return err
 		}
+		// Each row describes one column. A different table name begins the next table.
 		if n := len(tables); n == 0 || tables[n-1].Schema != t.Schema || tables[n-1].Name != t.Name {
 			if estimate.Float64 > 0 {
 				t.Rows = int64(min(estimate.Float64, 1e12))
@@ -200,6 +201,7 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 	return columns, t.Rows, db.classifyError(ctx, err)
 }
 
+// classifyError maps the error of a sampling query to one of this package's errors, unless the database is unreachable.
 func (db *DB) classifyError(ctx context.Context, err error) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -217,10 +219,12 @@ func (db *DB) classifyError(ctx context.Context, err error) error {
 		return ErrLocked
 	}
 	switch code {
+	// These codes mean a lock timeout or a cancelled statement. Those without a prefix are PostgreSQL's.
 	case "55P03", "57014", "mysql 1205", "sqlserver 1222":
 		return ErrLocked
 	case "42501", "mysql 1142", "mysql 1143", "sqlserver 229", "sqlserver 230":
 		return ErrDenied
 	}
+	// The server still answers, so assume that the table differs from its listing.
 	return ErrSchemaMismatch
 }

@@ -13,6 +13,7 @@ const Oracle = "oracle"
 
 // dialect holds the SQL for one kind of database.
 type dialect struct {
+	// session holds the statements that are run before each query.
 	session []string
 	// returns schema, table, rows, column, type, comment; a table's columns are adjacent
 	catalogueQuery string
