@@ -90,19 +90,19 @@ func dataSearchCommand() command.Command {
 				for err == nil {
 					var p datasec.Posture
 					p, err = DataPosture(ctx, c, status.Site+"!", 1)
-					switch found := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
+					switch matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
 					}); {
 					case err != nil:
-					case len(found) == 0:
+					case len(matching) == 0:
 						return fmt.Errorf("%s was removed meanwhile", f.Args[0])
-					case found[0].Error != "":
-						return errors.New(found[0].Error)
-					case found[0].State == datasec.Searched:
+					case matching[0].Error != "":
+						return errors.New(matching[0].Error)
+					case matching[0].State == datasec.Searched:
 						progress.Done()
-						return printDataSources(f, found)
+						return printDataSources(f, matching)
 					default:
-						progress.Show("%s: %s, %s …", f.Args[0], command.Word(found[0].State), command.FormatAge(began))
+						progress.Show("%s: %s, %s …", f.Args[0], command.Word(matching[0].State), command.FormatAge(began))
 						time.Sleep(300 * time.Millisecond)
 					}
 				}

@@ -45,10 +45,10 @@ func handleDataAction[I any](s *api.Router, o api.Operation, f func(context.Cont
 func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapter) {
 	catalog, triageService := catalog, groups
 	type (
-		which struct {
+		pathID struct {
 			ID string `path:"id" maxLength:"64"`
 		}
-		period struct {
+		postureQuery struct {
 			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 			Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
 		}
@@ -60,7 +60,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Need:    user.RightAlerts,
 		Summary: "Data assets, weaknesses of APIs and alerts about data, here and below",
 	},
-		func(ctx context.Context, in *period) (datasec.Posture, error) {
+		func(ctx context.Context, in *postureQuery) (datasec.Posture, error) {
 			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx),
 				datasec.ThreatFilter(in.Scope, in.Days)))
 			if err != nil {
@@ -99,7 +99,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Need:    user.RightTriage,
 		Summary: "Forget a source and what was found in it",
 	},
-		func(ctx context.Context, in *which) error { return catalog.Remove(ctx, in.ID) })
+		func(ctx context.Context, in *pathID) error { return catalog.Remove(ctx, in.ID) })
 	handleDataAction(s, api.Operation{
 		Method:  "POST",
 		Path:    RouteDataSearch,
@@ -107,7 +107,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Need:    user.RightTriage,
 		Summary: "Have a source searched now",
 	},
-		func(ctx context.Context, in *which) error { return catalog.Search(ctx, in.ID) })
+		func(ctx context.Context, in *pathID) error { return catalog.Search(ctx, in.ID) })
 	handleDataRoute(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataAssets,
@@ -123,7 +123,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Need:    user.RightAlerts,
 		Summary: "One data asset with its fields",
 	},
-		func(_ context.Context, in *which) (datasec.Asset, error) { return catalog.Asset(in.ID) })
+		func(_ context.Context, in *pathID) (datasec.Asset, error) { return catalog.Asset(in.ID) })
 	handleDataAction(s, api.Operation{
 		Method:  "POST",
 		Path:    RouteDataCorrections,
@@ -141,5 +141,5 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Need:    user.RightTriage,
 		Summary: "Take a correction back",
 	},
-		func(ctx context.Context, in *which) error { return catalog.Withdraw(ctx, in.ID) })
+		func(ctx context.Context, in *pathID) error { return catalog.Withdraw(ctx, in.ID) })
 }
