@@ -89,6 +89,7 @@ func dataSearchCommand() command.Command {
 				defer progress.Done()
 				for err == nil {
 					var p datasec.Posture
+					// Poll the source's state. The "!" limits the scope to this site.
 					p, err = DataPosture(ctx, c, status.Site+"!", 1)
 					switch matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
@@ -403,6 +404,8 @@ func dataFindCommand() command.Command {
 	}
 }
 
+// examineFiles returns the files below root that contain classified data or cannot be read. It calls count for every
+// file.
 func examineFiles(
 	ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool),
 ) (found []examinedFile, err error) {
