@@ -1,5 +1,5 @@
-// Package fileshare walks the files of an OpenSMB share or a mounted folder, with limits on depth and number. It
-// follows no links and opens only regular files.
+// Package fileshare walks the files of an SMB share or a mounted folder, with limits on depth and number. It follows no
+// links and opens only regular files.
 package fileshare
 
 import (
@@ -29,7 +29,7 @@ const (
 // loop appears as endlessly nested folders.
 var ErrTooDeep = fmt.Errorf("it lies more than %d folders deep", depthMax)
 
-// Share is an open OpenSMB share or mounted folder.
+// Share is an open SMB share or mounted folder.
 type Share struct {
 	fs.FS
 	io.Closer
