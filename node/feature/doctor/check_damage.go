@@ -11,12 +11,12 @@ import (
 func (f *facts) damageFindings() []api.Finding {
 	var kinds []string
 	groups := map[string][]api.FileLoss{}
-	for _, l := range f.Status.Damage {
-		kind := l.Kind
-		if !l.Refilled.IsZero() {
+	for _, loss := range f.Status.Damage {
+		kind := loss.Kind
+		if !loss.Refilled.IsZero() {
 			kind = "refilled"
 		}
-		groups[kind] = append(groups[kind], l)
+		groups[kind] = append(groups[kind], loss)
 		if !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
@@ -31,8 +31,8 @@ func (f *facts) damageFindings() []api.Finding {
 func damageFinding(kind string, list []api.FileLoss) finding {
 	const namedMax = 5
 	var files []string
-	for _, l := range list[:min(len(list), namedMax)] {
-		files = append(files, l.File)
+	for _, loss := range list[:min(len(list), namedMax)] {
+		files = append(files, loss.File)
 	}
 	if len(list) > namedMax {
 		files = append(files, "…")

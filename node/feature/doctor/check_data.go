@@ -34,8 +34,8 @@ const cryptoModuleID = "module"
 
 func checkCryptoModule(f *facts) finding {
 	c := newFinding(cryptoModuleID, "密钥存于经认证的密码模块", "Keys in a certified module")
-	if f.Module != "" {
-		return c.unknown("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory", f.Module).
+	if f.CryptoModule != "" {
+		return c.unknown("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory", f.CryptoModule).
 			withAdvice("出示其商用密码产品认证证书", "show its product certificate")
 	}
 	return c.missing("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
@@ -61,11 +61,11 @@ func checkChannel(f *facts) finding {
 			"nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
 			withAdvice("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
-	n := len(f.Status.Cluster.Nodes) - 1 + len(f.Tree.Children)
+	links := len(f.Status.Cluster.Nodes) - 1 + len(f.Tree.Children)
 	if f.Status.Parent != nil {
-		n++
+		links++
 	}
-	return c.metIf(true, "%d 条链路，只接受 SM2 双向认证、SM4-GCM", "links: %d, each with SM2 on both ends and SM4-GCM", n)
+	return c.metIf(true, "%d 条链路，只接受 SM2 双向认证、SM4-GCM", "links: %d, each with SM2 on both ends and SM4-GCM", links)
 }
 
 func checkEncryptionAtRest(f *facts) finding {
@@ -80,7 +80,7 @@ func checkEncryptionAtRest(f *facts) finding {
 }
 
 func checkHashChains(f *facts) finding {
-	disputed := count(f.Reconciliation.Streams, func(l api.Balance) bool { return l.Halted })
+	disputed := count(f.Reconciliation.Streams, func(stream api.Balance) bool { return stream.Halted })
 	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
 		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d",
@@ -108,8 +108,8 @@ func checkOffsiteCopy(f *facts) finding {
 			withAdvice("在异地机房部署一个节点，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
 	}
 	var pending uint64
-	for _, l := range f.Reconciliation.Streams {
-		pending += l.Pending
+	for _, stream := range f.Reconciliation.Streams {
+		pending += stream.Pending
 	}
 	return c.unknown("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
 		"alerts, cases and audit go to %s at once, %d pending; logs and accounts leave only in backups",
@@ -128,8 +128,8 @@ func checkDetection(f *facts) finding {
 }
 
 func checkBaselines(f *facts) finding {
-	return newFinding("baselines", "行为基线", "Baselines of behaviour").metIf(f.Learning > 0, "%d 个生效的行为场景学习基线",
-		"scenarios in force that learn baselines: %d", f.Learning).
+	return newFinding("baselines", "行为基线", "Baselines of behaviour").metIf(f.LearningScenarios > 0, "%d 个生效的行为场景学习基线",
+		"scenarios in force that learn baselines: %d", f.LearningScenarios).
 		withAdvice("启用内置行为场景（fengsui builtin on scenarios），或下发带习惯（habit）或流量（volume）基线的场景",
 			"run fengsui builtin on scenarios, or issue a scenario with habit or volume")
 }
@@ -152,15 +152,15 @@ func checkAssetAttributes(f *facts) finding {
 		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
 			"查看 fengsui node status", "see fengsui node status")
 	}
-	return c.metIf(f.Incomplete == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d", f.Incomplete).
+	return c.metIf(f.IncompleteAssets == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d", f.IncompleteAssets).
 		withAdvice("补全资产的类型、业务系统、部署位置和责任人", "fill in type, system, place and owner of each asset")
 }
 
 func checkAlerts(f *facts) finding {
 	var n uint64
-	for _, l := range f.Reconciliation.Streams {
-		if l.Class == "alert" || l.Class == "alarm" {
-			n += l.Produced
+	for _, stream := range f.Reconciliation.Streams {
+		if stream.Class == "alert" || stream.Class == "alarm" {
+			n += stream.Produced
 		}
 	}
 	return newFinding("alerts", "告警入库", "Alerts are recorded").metIf(n > 0, "%d 条告警，记有来源、类型、目标、时间",

@@ -24,12 +24,12 @@ const (
 
 func checkDisk(f *facts) finding {
 	c := newFinding("disk", "磁盘空间", "Disk space")
-	full := percent(f.used, f.used+f.free)
+	usedPercent := percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
 		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).withAdvice("用 df 查看", "look with df")
 	}
-	return c.metIf(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free",
-		full, float64(f.free)/(1<<30)).
+	return c.metIf(usedPercent < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free",
+		usedPercent, float64(f.free)/(1<<30)).
 		withAdvice("扩容，或调低 store.quota、history.quota、evidence.bytes",
 			"enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
 }
@@ -134,13 +134,13 @@ func checkVolumeEncryption(f *facts) finding {
 }
 
 func checkCertificates(f *facts) finding {
-	first := slices.MinFunc(f.Certificates, func(a, b api.Expiry) int { return a.Until.Compare(b.Until) })
-	left := first.Until.Sub(f.now)
-	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[first.Kind]
+	earliest := slices.MinFunc(f.Certificates, func(a, b api.Expiry) int { return a.Until.Compare(b.Until) })
+	remaining := earliest.Until.Sub(f.now)
+	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[earliest.Kind]
 	c := newFinding("certificates", "证书", "Certificates").
-		metIf(left >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天",
-			"the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
-	switch first.Kind {
+		metIf(remaining >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天",
+			"the %[2]s certificate ends first, in %[3]d days", zh, earliest.Kind, int(remaining/day))
+	switch earliest.Kind {
 	case "console":
 		return c.withAdvice("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
 	case "root":
@@ -196,10 +196,10 @@ func checkQuorum(f *facts) finding {
 
 // unhealthy marks c as missing and lists every chosen health check that is not ok, so that one problem does not hide
 // another. found reports whether there is any.
-func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, found bool) {
+func (f *facts) unhealthy(c finding, include func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {
-		if h.Status != "ok" && chosen(h.Name) {
+		if h.Status != "ok" && include(h.Name) {
 			fault := wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail))
 			zh = append(zh, fault.ZH)
 			en = append(en, fault.EN)

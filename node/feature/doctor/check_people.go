@@ -45,21 +45,21 @@ func checkLockout(f *facts) finding {
 
 func checkTwoFactor(f *facts) finding {
 	all := f.activeAccounts()
-	bound := count(all, func(a user.Account) bool { return len(a.Factors) > 0 })
-	return newFinding("factors", "双因素认证", "Two-factor authentication").metIf(bound > 0 && bound == len(all),
-		"%d / %d 人已启用双因素认证", "%d of %d people have a second factor", bound, len(all)).
+	withFactor := count(all, func(a user.Account) bool { return len(a.Factors) > 0 })
+	return newFinding("factors", "双因素认证", "Two-factor authentication").metIf(withFactor > 0 && withFactor == len(all),
+		"%d / %d 人已启用双因素认证", "%d of %d people have a second factor", withFactor, len(all)).
 		withAdvice("请其余人员完成首次登录，或停用其账号", "have the others finish their first login, or stop their accounts")
 }
 
 func checkSMFactors(f *facts) finding {
 	all := f.activeAccounts()
 	isNonSM := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
-	national := count(all, func(a user.Account) bool {
+	smOnly := count(all, func(a user.Account) bool {
 		return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, isNonSM)
 	})
 	return newFinding("national-factors", "鉴别使用国密算法", "Factors use SM algorithms").
-		metIf(national > 0 && national == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书",
-			"%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
+		metIf(smOnly > 0 && smOnly == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书",
+			"%d of %d people use SM3 codes or SM2 certificates only", smOnly, len(all)).
 		withAdvice("改绑国密动态口令或 SM2 证书，并解绑其他因素", "bind an SM3 code or an SM2 certificate, and remove the other factors")
 }
 
@@ -85,7 +85,7 @@ func checkRoleAssigned(role user.Role, zh, en string) check {
 
 // consoleFinding begins a finding about the console. If the node has no console, open is false and the finding is
 // already complete.
-func (f *facts) consoleFinding(id, zh, en string) (c finding, open bool) {
+func (f *facts) consoleFinding(id, zh, en string) (c finding, hasConsole bool) {
 	c = newFinding(id, zh, en)
 	if f.config.Console.Listen == "" {
 		return c.unknown("本节点不开放控制台", "this node has no console").withAdvice("请在开放控制台的节点上复查",
@@ -95,9 +95,9 @@ func (f *facts) consoleFinding(id, zh, en string) (c finding, open bool) {
 }
 
 func checkConsoleEncryption(f *facts) finding {
-	c, open := f.consoleFinding("console", "管理通道加密", "Encrypted console")
+	c, hasConsole := f.consoleFinding("console", "管理通道加密", "Encrypted console")
 	switch {
-	case !open:
+	case !hasConsole:
 		return c
 	case f.config.Console.Plain:
 		return c.missing("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
@@ -118,9 +118,9 @@ func checkConsoleTLCP(f *facts) finding {
 }
 
 func checkConsoleClients(f *facts) finding {
-	c, open := f.consoleFinding("clients", "管理地址范围", "Allowed client ranges")
+	c, hasConsole := f.consoleFinding("clients", "管理地址范围", "Allowed client ranges")
 	switch list := f.config.Console.Clients; {
-	case !open:
+	case !hasConsole:
 		return c
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
 		return c.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
@@ -131,9 +131,9 @@ func checkConsoleClients(f *facts) finding {
 
 func checkAudit(f *facts) finding {
 	var lines uint64
-	for _, l := range f.Reconciliation.Streams {
-		if l.Origin == f.Status.Site && l.Class == "audit" {
-			lines += l.Produced
+	for _, stream := range f.Reconciliation.Streams {
+		if stream.Origin == f.Status.Site && stream.Class == "audit" {
+			lines += stream.Produced
 		}
 	}
 	return newFinding("audit", "审计随操作一同入库", "Audit is written with each command").

@@ -12,16 +12,16 @@ func (f *facts) childSiteFindings() []api.Finding {
 		return nil
 	}
 	checkSites := func(
-		healthy finding, sites []api.TopologySite, wanted func(api.SiteProblem) bool, state, zh, en string,
+		result finding, affected []api.TopologySite, includeProblem func(api.SiteProblem) bool, state, zh, en string,
 	) check {
-		if len(sites) > 0 {
-			named := sitehealth.ListSites(sites, wanted)
-			healthy.State = state
-			healthy.Evidence = api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
-			healthy = healthy.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor",
+		if len(affected) > 0 {
+			named := sitehealth.ListSites(affected, includeProblem)
+			result.State = state
+			result.Evidence = api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
+			result = result.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor",
 				"see fengsui topology show --health, and run fengsui node doctor there")
 		}
-		return func(*facts) finding { return healthy }
+		return func(*facts) finding { return result }
 	}
 	blocking := func(p api.SiteProblem) bool { return p.ID == sitehealth.BlockLists || p.ID == sitehealth.Firewall }
 	return f.runChecks(

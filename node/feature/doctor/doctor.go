@@ -25,21 +25,21 @@ const (
 
 // Node holds the facts that a running node supplies to the doctor.
 type Node struct {
-	Status         api.Status
-	Health         api.Health
-	Tree           api.TopologySite
-	Reconciliation api.Balances
-	Receipts       []api.Receipt
-	Policies       []api.Policy
-	Accounts       []user.Account
-	Rules          user.Rules
-	Certificates   []api.Expiry
-	ParentOffset   *time.Duration // offset of the parent's clock; nil = not measured on this node
-	Module         string         // cryptographic module that holds the site's key; "" = software
-	Learning       int            // scenarios in force that learn baselines
-	Assets         int            // assets in the site's directory
-	Incomplete     int            // assets that lack one of the six required attributes
-	AssetsError    error          // why the directory cannot be read
+	Status            api.Status
+	Health            api.Health
+	Tree              api.TopologySite
+	Reconciliation    api.Balances
+	Receipts          []api.Receipt
+	Policies          []api.Policy
+	Accounts          []user.Account
+	Rules             user.Rules
+	Certificates      []api.Expiry
+	ParentOffset      *time.Duration // offset of the parent's clock; nil = not measured on this node
+	CryptoModule      string         // cryptographic module that holds the site's key; "" = software
+	LearningScenarios int            // scenarios in force that learn baselines
+	Assets            int            // assets in the site's directory
+	IncompleteAssets  int            // assets that lack one of the six required attributes
+	AssetsError       error          // why the directory cannot be read
 
 	Areas        map[string][]string // areas that each probe watches
 	IntelSources int
@@ -50,14 +50,14 @@ type Node struct {
 type facts struct {
 	Node
 	machine
-	proofs
+	verifications
 	now    time.Time
 	config *config.Config
 	nodes  []api.Vitals
 }
 
-// proofs holds verification results that are too slow to compute for every request.
-type proofs struct {
+// verifications holds verification results that are too slow to compute for every request.
+type verifications struct {
 	verifiedAt time.Time
 	audit      api.AuditProof
 	algorithms []crosscheck.Result
@@ -83,8 +83,8 @@ type Doctor struct {
 	VerifyAudit   func(context.Context) (api.AuditProof, error)
 	AddSensor     func(*api.Vitals)
 
-	sizes  cached[[]api.Stored]
-	proofs cached[proofs]
+	sizes             cached[[]api.Stored]
+	verificationCache cached[verifications]
 
 	mu          sync.Mutex
 	busy, ticks uint64 // CPU counters at the last sample
@@ -127,8 +127,8 @@ func (d *Doctor) Vitals() api.Vitals {
 		DiskFree:    m.free,
 		Certificate: d.Expires(),
 	}
-	if made := backup.History(d.Config.Data); len(made) > 0 {
-		v.Backup = made[0].At
+	if backups := backup.History(d.Config.Data); len(backups) > 0 {
+		v.Backup = backups[0].At
 	}
 	v.ClockTrusted = d.Clock.Trusted()
 	d.AddSensor(&v)
@@ -229,12 +229,12 @@ func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
 	if err != nil {
 		return api.Compliance{}, err
 	}
-	f.proofs, err = d.proofs.get(verificationCacheTTL, func() (proofs, error) {
+	f.verifications, err = d.verificationCache.get(verificationCacheTTL, func() (verifications, error) {
 		audit, err := d.VerifyAudit(ctx)
 		if err != nil {
 			audit = api.AuditProof{Mismatch: err.Error()}
 		}
-		return proofs{time.Now(), audit, crosscheck.Run()}, ctx.Err()
+		return verifications{time.Now(), audit, crosscheck.Run()}, ctx.Err()
 	})
 	return f.compliance(), err
 }

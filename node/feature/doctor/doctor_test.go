@@ -33,7 +33,7 @@ func sound() *facts {
 		rmem:         8 << 20,
 		wmem:         8 << 20,
 	}
-	f.proofs = proofs{audit: api.AuditProof{Valid: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
+	f.verifications = verifications{audit: api.AuditProof{Valid: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
 	f.config.Console = config.Console{Listen: ":8443", Clients: []string{"10.0.0.0/24"}}
 	f.Rules, f.Certificates = user.DefaultRules(), []api.Expiry{{Kind: "node", Until: now.Add(60 * day)}}
 	for _, role := range []user.Role{user.RoleSystem, user.RoleSecurity, user.RoleAuditor} {
@@ -47,7 +47,7 @@ func sound() *facts {
 	f.Status.Parent, f.Status.History.Days, f.Status.Detection.Signatures = &api.ParentStatus{Connected: true}, 400, 1
 	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}},
 		[]api.InputStatus{{Count: 1}}
-	f.Learning, f.Assets, f.IntelSources = 1, 1, 1
+	f.LearningScenarios, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
 	f.Reconciliation.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
@@ -120,9 +120,9 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"chains":           func(f *facts) { f.Status.History.Damaged = 1 },
 		"retention":        func(f *facts) { f.Status.History.Days = 100 },
 		"detection":        func(f *facts) { f.nodes[0].Captures[0].State = api.LinkFailed },
-		"baselines":        func(f *facts) { f.Learning = 0 },
+		"baselines":        func(f *facts) { f.LearningScenarios = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
-		"asset-attributes": func(f *facts) { f.Incomplete = 1 },
+		"asset-attributes": func(f *facts) { f.IncompleteAssets = 1 },
 		"alerts":           func(f *facts) { f.Reconciliation.Streams = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
@@ -220,7 +220,7 @@ func TestAVolumeIsEncryptedWhenAllBelowItIs(t *testing.T) {
 		"disk":   false,
 		"verity": false,
 	} {
-		if encrypted(system, device) != want {
+		if isEncryptedDevice(system, device) != want {
 			t.Errorf("%s: want %v", device, want)
 		}
 	}

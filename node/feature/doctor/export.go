@@ -53,12 +53,12 @@ func Summarize(s api.Standard) api.Wording {
 			hardware = append(hardware, c.Number)
 		}
 	}
-	sum := wordingf("%d 条：%d 条有证据，%d 条缺失，%d 条需现场核查。", "%d clauses: %d met, %d missing, %d to be seen on site.",
+	summary := wordingf("%d 条：%d 条有证据，%d 条缺失，%d 条需现场核查。", "%d clauses: %d met, %d missing, %d to be seen on site.",
 		len(s.Clauses), states[api.Met], states[api.Missing], states[api.Unknown])
 	if len(hardware) == 0 {
-		return sum
+		return summary
 	}
-	return wordingf("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN,
+	return wordingf("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", summary.ZH, summary.EN,
 		strings.Join(hardware, "; "))
 }
 
@@ -127,7 +127,7 @@ func (d *Doctor) Export(ctx context.Context, r api.ComplianceRequest) (api.Compl
 
 // The signature is the last line of the report file itself: a comment in HTML, or a cell in CSV.
 const (
-	label           = gmcrypto.Label("fengsui compliance report v1")
+	signatureLabel  = gmcrypto.Label("fengsui compliance report v1")
 	signaturePrefix = "<!-- fengsui SM2 signature "
 	signatureSuffix = " -->\n"
 )
@@ -144,7 +144,7 @@ func (s signatureBlock) signedBytes(text string) []byte {
 
 func sign(text string, at time.Time, signer journal.Signer) (_ string, err error) {
 	s := signatureBlock{At: at.Unix(), Chain: signer.Chain()}
-	s.Signature, err = signer.Sign(label, s.signedBytes(text))
+	s.Signature, err = signer.Sign(signatureLabel, s.signedBytes(text))
 	if err != nil {
 		return "", fmt.Errorf("sign the report: %w", err)
 	}
@@ -162,12 +162,12 @@ type Signature struct {
 
 // Verify checks an exported report. It needs no node.
 func Verify(file string) (Signature, error) {
-	at := strings.LastIndex(file, signaturePrefix)
-	if at < 0 {
+	signatureStart := strings.LastIndex(file, signaturePrefix)
+	if signatureStart < 0 {
 		return Signature{}, errors.New("the file has no signature")
 	}
 	var s signatureBlock
-	b, err := base64.StdEncoding.DecodeString(strings.TrimSuffix(file[at+len(signaturePrefix):], signatureSuffix))
+	b, err := base64.StdEncoding.DecodeString(strings.TrimSuffix(file[signatureStart+len(signaturePrefix):], signatureSuffix))
 	if err != nil || json.Unmarshal(b, &s) != nil || len(s.Chain) == 0 {
 		return Signature{}, errors.New("the signature is damaged, or something follows it")
 	}
@@ -179,13 +179,13 @@ func Verify(file string) (Signature, error) {
 		}
 	}
 	root := chain[len(chain)-1]
-	signed := time.Unix(s.At, 0)
-	peer, err := identity.NewTrust(root).Verify(chain, signed)
+	signedAt := time.Unix(s.At, 0)
+	peer, err := identity.NewTrust(root).Verify(chain, signedAt)
 	if err != nil {
 		return Signature{}, fmt.Errorf("the signer's certificates: %w", err)
 	}
-	if peer.Role != identity.RoleSite || peer.Key.Verify(label, s.signedBytes(file[:at]), s.Signature) != nil {
+	if peer.Role != identity.RoleSite || peer.Key.Verify(signatureLabel, s.signedBytes(file[:signatureStart]), s.Signature) != nil {
 		return Signature{}, fmt.Errorf("the file is not what %s has signed", peer.Site)
 	}
-	return Signature{peer.Site, signed, root.Fingerprint()}, nil
+	return Signature{peer.Site, signedAt, root.Fingerprint()}, nil
 }

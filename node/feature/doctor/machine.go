@@ -36,21 +36,21 @@ const (
 
 func readMachine(dir string) machine {
 	system := os.DirFS("/")
-	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: exposed(dir)}
+	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
 	m.rmem, m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10),
 		parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
 	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	if device := m.askKernel(); device != "" {
 		m.volume = wordAfter(readTrimmed(system, device+"/uevent"), "DEVNAME=")
-		m.encrypted = encrypted(system, device)
+		m.encrypted = isEncryptedDevice(system, device)
 	}
 	return m
 }
 
-// encrypted reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical volume on
+// isEncryptedDevice reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical volume on
 // LUKS.
-func encrypted(system fs.FS, device string) bool {
+func isEncryptedDevice(system fs.FS, device string) bool {
 	if uuid := readTrimmed(system,
 		device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
@@ -58,11 +58,11 @@ func encrypted(system fs.FS, device string) bool {
 	below, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
 	return len(below) > 0 &&
 		!slices.ContainsFunc(below, func(d fs.DirEntry) bool {
-			return !encrypted(system, path.Join(device, "slaves", d.Name()))
+			return !isEncryptedDevice(system, path.Join(device, "slaves", d.Name()))
 		})
 }
 
-func exposed(dir string) string {
+func findExposedPath(dir string) string {
 	// errors are ignored, because the directory's own mode matters most
 	keys, _ := filepath.Glob(filepath.Join(dir, "*.key"))
 	for _, name := range append([]string{dir}, keys...) {

@@ -182,7 +182,7 @@ func commands() []command.Command {
 }
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
-	out := doctor.Node{Rules: m.Users.Rules(), Module: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
+	out := doctor.Node{Rules: m.Users.Rules(), CryptoModule: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
 		{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
 		{Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()},
 		{Kind: "root", Until: m.Cred.Root().NotAfter()},
@@ -195,12 +195,12 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
-	out.Learning = m.detection.Watch.Learning()
+	out.LearningScenarios = m.detection.Watch.Learning()
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
 		for _, a := range directory.Assets {
 			if !a.IsComplete() {
-				out.Incomplete++
+				out.IncompleteAssets++
 			}
 		}
 	} else {
