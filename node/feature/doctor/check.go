@@ -32,7 +32,8 @@ func newFinding(id, zh, en string) finding {
 	return finding{ID: id, Title: api.Wording{ZH: zh, EN: en}}
 }
 
-// metIf sets the state to met or missing, and sets the evidence.
+// metIf sets the state to met or missing, and sets the evidence. zh and en are Chinese and English format strings,
+// which share args.
 func (f finding) metIf(met bool, zh, en string, args ...any) finding {
 	f.State = api.Missing
 	f.Evidence = wordingf(zh, en, args...)

@@ -8,10 +8,12 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 )
 
-// blindSpotFindings turns the node's blind spots into findings. Each subject gets one finding for each of its blind
-// spots, or one met finding if it has none.
+// blindSpotFindings turns the node's blind spots (reasons why it may miss attacks) into findings. Each subject gets one
+// finding for each of its blind spots, or one met finding if it has none.
 func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
+	// subjects maps the ID of a blind spot to the ID of its finding. All other blind spots are faults of the mirror
+	// port.
 	subjects := map[string]string{
 		blindspot.NoSource:       "sources",
 		blindspot.NoRules:        "rules",

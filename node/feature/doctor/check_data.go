@@ -93,6 +93,8 @@ func checkRetention(f *facts) finding {
 	s, h := f.config.Store, f.Status.History
 	c := newFinding("retention", "保存 6 个月以上", "Kept for six months")
 	days := min(f.config.History.Days, s.EventDays, s.LogDays, s.AlertDays)
+	// Shed counts the records that were dropped early. Days is the number of days that fit in the quota, and is
+	// negative if that is unknown.
 	if h.Shed > 0 || h.Days >= 0 && h.Days < config.HistoryDaysMin {
 		return c.missing("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
 			h.Shed).

@@ -56,6 +56,7 @@ func checkClockOffset(f *facts) finding {
 			"correct the clock; if it is right, run fengsui clock confirm")
 	}
 	var offsets []time.Duration
+	// f.nodes[0] is this node.
 	for _, n := range f.nodes[1:] {
 		offsets = append(offsets, n.Offset.Abs())
 	}
@@ -156,6 +157,7 @@ func checkLinks(f *facts) finding {
 		return c.missing("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
+	// Holder is the node of this site that maintains the link to the parent.
 	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
 		return c.missing("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
 			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地",
@@ -184,6 +186,7 @@ func checkQuorum(f *facts) finding {
 	alive := count(all, func(n api.NodeStatus) bool { return n.Alive })
 	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(all), "%d / %d 个节点在线",
 		"%d of %d are online", alive, len(all))
+	// The site has lost its quorum if no more than half of the voters are alive.
 	if 2*count(all, func(n api.NodeStatus) bool {
 		return n.Voter && n.Alive
 	}) <= count(all, func(n api.NodeStatus) bool { return n.Voter }) {
@@ -194,8 +197,8 @@ func checkQuorum(f *facts) finding {
 		"start those that are missing; for one that is lost: fengsui node replace")
 }
 
-// unhealthy marks c as missing and lists every chosen health check that is not ok, so that one problem does not hide
-// another. found reports whether there is any.
+// unhealthy marks c as missing and lists every health check that include selects and that is not ok, so that one
+// problem does not hide another. found reports whether there is any; if not, the result must be ignored.
 func (f *facts) unhealthy(c finding, include func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {
@@ -212,6 +215,7 @@ func (f *facts) unhealthy(c finding, include func(name string) bool) (_ finding,
 
 func checkHealth(f *facts) finding {
 	c := newFinding("parts", "运行自检", "Self-monitoring")
+	// These health checks are skipped here, because they have findings of their own.
 	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
 	if unhealthy, found := f.unhealthy(c, func(name string) bool {
 		return !slices.Contains(ownFindings, name)

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// activeAccounts lists the accounts that are neither disabled nor expired. It omits visitors from a site above, whose
-// own site inspects them.
+// activeAccounts lists the accounts that are neither disabled nor expired. It omits users from a site above, whose own
+// site inspects them.
 func (f *facts) activeAccounts() []user.Account {
 	return slices.DeleteFunc(slices.Clone(f.Accounts), func(a user.Account) bool {
 		return a.Stopped != "" || a.Source == user.SourceAbove || !a.Until.IsZero() && a.Until.Before(f.now)
@@ -51,6 +51,7 @@ func checkTwoFactor(f *facts) finding {
 		withAdvice("请其余人员完成首次登录，或停用其账号", "have the others finish their first login, or stop their accounts")
 }
 
+// checkSMFactors checks that all second factors use the Chinese national (SM) algorithms.
 func checkSMFactors(f *facts) finding {
 	all := f.activeAccounts()
 	isNonSM := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
@@ -64,6 +65,7 @@ func checkSMFactors(f *facts) finding {
 }
 
 func checkUnusedAccounts(f *facts) finding {
+	// Unused means that the account is already locked for inactivity.
 	stale := count(f.activeAccounts(), func(a user.Account) bool {
 		return !a.Unused && f.now.Sub(a.Seen) > 90*day && f.now.Sub(a.Made) > 90*day
 	})
@@ -83,7 +85,7 @@ func checkRoleAssigned(role user.Role, zh, en string) check {
 	}
 }
 
-// consoleFinding begins a finding about the console. If the node has no console, open is false and the finding is
+// consoleFinding begins a finding about the console. If the node has no console, hasConsole is false and the finding is
 // already complete.
 func (f *facts) consoleFinding(id, zh, en string) (c finding, hasConsole bool) {
 	c = newFinding(id, zh, en)

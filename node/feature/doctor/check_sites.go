@@ -11,6 +11,8 @@ func (f *facts) childSiteFindings() []api.Finding {
 	if below.Count == 0 {
 		return nil
 	}
+	// checkSites returns a check that yields result unchanged if no site is affected. Otherwise the finding gets the
+	// given state, and its evidence lists the sites and their problems after the label zh or en.
 	checkSites := func(
 		result finding, affected []api.TopologySite, includeProblem func(api.SiteProblem) bool, state, zh, en string,
 	) check {

@@ -38,6 +38,8 @@ func (f *facts) compliance() api.Compliance {
 	}
 }
 
+// clause runs the checks of one clause, whose requirement zh and en summarize. The clause takes the state of its worst
+// finding.
 func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	found := f.runChecks(checks...)
 	worstFirst := []string{api.Missing, api.Unknown, api.Met}
@@ -135,6 +137,7 @@ func (f *facts) mlpsClauses() []api.Clause {
 	}
 }
 
+// cryptoClauses evaluates GB/T 39786-2021, on the use of cryptography.
 func (f *facts) cryptoClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("5 a", "密码算法符合国家标准", "Algorithms follow the national standards", checkAlgorithms),
@@ -181,6 +184,7 @@ func (f *facts) cryptoClauses() []api.Clause {
 	}
 }
 
+// dsagClauses evaluates T/DSAG 003-2025, on security monitoring.
 func (f *facts) dsagClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("5.1", "七个功能模块齐备并正常运行", "The seven modules are there and work", moduleChecks()...),

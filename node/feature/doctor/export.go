@@ -43,7 +43,8 @@ func Verdict(state string) api.Wording {
 	}[state]
 }
 
-// Summarize counts the clauses of a standard by state, and names those that software keys cannot meet.
+// Summarize counts the clauses of a standard by state, and names the unmet clauses that require a certified hardware
+// cryptographic module.
 func Summarize(s api.Standard) api.Wording {
 	states := map[string]int{}
 	var hardware []string
@@ -58,6 +59,7 @@ func Summarize(s api.Standard) api.Wording {
 	if len(hardware) == 0 {
 		return summary
 	}
+	// Both format strings get the same arguments, and each selects the text in its own language by index.
 	return wordingf("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", summary.ZH, summary.EN,
 		strings.Join(hardware, "; "))
 }

@@ -48,8 +48,8 @@ func readMachine(dir string) machine {
 	return m
 }
 
-// isEncryptedDevice reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical volume on
-// LUKS.
+// isEncryptedDevice reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical
+// volume on LUKS.
 func isEncryptedDevice(system fs.FS, device string) bool {
 	if uuid := readTrimmed(system,
 		device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
