@@ -24,7 +24,7 @@ type Alarm struct {
 type outage struct {
 	spot           api.BlindSpot
 	first, last    time.Time
-	lasted         time.Duration // total duration, excluding gaps
+	duration       time.Duration // total duration, excluding gaps
 	present        bool          // seen in the last check
 	raisedSeverity string        // severity of the last alert; "" before the first
 }
@@ -36,18 +36,18 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 		if !f.warrantsAlert(s) {
 			continue
 		}
-		t := a.recordOutage(s, f.Now)
-		present = append(present, t)
-		if t.lasted >= alarmAfter && t.raisedSeverity != s.Severity && t.raisedSeverity != api.SeverityBlind {
-			t.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(t))
+		o := a.recordOutage(s, f.Now)
+		present = append(present, o)
+		if o.duration >= alarmAfter && o.raisedSeverity != s.Severity && o.raisedSeverity != api.SeverityBlind {
+			o.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(o))
 		}
 	}
-	a.outages = slices.DeleteFunc(a.outages, func(t *outage) bool {
-		t.present = slices.Contains(present, t)
-		over := f.Now.Sub(t.last) >= clearAfter
-		if over && t.raisedSeverity != "" &&
-			slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == t.spot.Source }) {
-			due = append(due, a.restoredAlert(t))
+	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
+		o.present = slices.Contains(present, o)
+		over := f.Now.Sub(o.last) >= clearAfter
+		if over && o.raisedSeverity != "" &&
+			slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == o.spot.Source }) {
+			due = append(due, a.restoredAlert(o))
 		}
 		return over
 	})
@@ -70,50 +70,50 @@ func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 }
 
 func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
-	i := slices.IndexFunc(a.outages, func(t *outage) bool { return t.spot.ID == s.ID && t.spot.Source == s.Source })
+	i := slices.IndexFunc(a.outages, func(o *outage) bool { return o.spot.ID == s.ID && o.spot.Source == s.Source })
 	if i < 0 {
 		i, a.outages = len(a.outages), append(a.outages, &outage{first: now})
 	}
 	t := a.outages[i]
 	if t.present {
-		t.lasted += now.Sub(t.last)
+		t.duration += now.Sub(t.last)
 	}
 	t.spot, t.last = s, now
 	return t
 }
 
-func (a *Alarm) impairedAlert(t *outage) *alert.Alert {
-	s := t.spot
+func (a *Alarm) impairedAlert(o *outage) *alert.Alert {
+	s := o.spot
 	level := alert.Medium
 	rule := map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
 	if s.Severity == api.SeverityBlind { // a separate rule, so that the alert is not aggregated with the warning
 		level = alert.High
 		rule = map[string]string{NoTraffic: "capture-no-traffic", PacketDrops: "capture-heavy-drops"}[s.ID]
 	}
-	return a.newAlert(t, rule, "Capture impaired", level,
+	return a.newAlert(o, rule, "Capture impaired", level,
 		wordingf("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH,
 			s.Detail.EN))
 }
 
-func (a *Alarm) restoredAlert(t *outage) *alert.Alert {
-	text := wordingf("节点 %s：%s 已恢复流量", "node %s: %s has traffic again", a.Node, t.spot.Source)
-	if t.spot.ID == PacketDrops {
-		text = wordingf("节点 %s：%s 已不再丢包", "node %s: %s no longer drops packets", a.Node, t.spot.Source)
+func (a *Alarm) restoredAlert(o *outage) *alert.Alert {
+	text := wordingf("节点 %s：%s 已恢复流量", "node %s: %s has traffic again", a.Node, o.spot.Source)
+	if o.spot.ID == PacketDrops {
+		text = wordingf("节点 %s：%s 已不再丢包", "node %s: %s no longer drops packets", a.Node, o.spot.Source)
 	}
-	return a.newAlert(t, "capture-restored", "Capture restored", alert.Low, text)
+	return a.newAlert(o, "capture-restored", "Capture restored", alert.Low, text)
 }
 
-func (a *Alarm) newAlert(t *outage, rule, class string, level alert.Level, text api.Wording) *alert.Alert {
+func (a *Alarm) newAlert(o *outage, rule, class string, level alert.Level, text api.Wording) *alert.Alert {
 	return &alert.Alert{
 		Detector: alert.Collection,
 		Rule:     rule,
 		Class:    class,
 		Grade:    level,
 		Severity: int(level),
-		Entity:   "capture:" + a.Node + "/" + t.spot.Source,
+		Entity:   "capture:" + a.Node + "/" + o.spot.Source,
 		Msg:      text.EN,
 		Metadata: map[string][]string{"title_zh": {text.ZH}},
-		First:    t.first,
-		Last:     t.last,
+		First:    o.first,
+		Last:     o.last,
 	}
 }

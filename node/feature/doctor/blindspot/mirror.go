@@ -41,7 +41,7 @@ func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
 func spotForFault(f pipeline.Fault) api.BlindSpot {
 	s := api.BlindSpot{ID: string(f.Kind), Severity: api.SeverityNote, Count: f.Count, Of: max(f.Of, f.Count)}
 	unit := wordingf("个 TCP 会话", "TCP sessions")
-	setting := ""
+	fixSetting := ""
 	switch f.Kind {
 	case pipeline.FaultBadChecksum:
 		s.Title = wordingf("校验和错误", "Wrong checksums")
@@ -54,20 +54,20 @@ func spotForFault(f pipeline.Fault) api.BlindSpot {
 	case pipeline.FaultZeroLength:
 		s.Title = wordingf("IP 长度为 0（分段卸载）", "IP length 0 (segmentation offload)")
 		unit = wordingf("个 TCP 报文段", "TCP segments")
-		setting = "capture.zero_length: true"
+		fixSetting = "capture.zero_length: true"
 	case pipeline.FaultVLAN:
 		s.Title = wordingf("两个方向的 VLAN 标签不同", "VLAN tags differ by direction")
 		unit = wordingf("条流", "flows")
-		setting = "capture.vlan_tracking: auto"
+		fixSetting = "capture.vlan_tracking: auto"
 	case pipeline.FaultSynAckFirst:
 		s.Title = wordingf("SYN/ACK 先于 SYN 到达", "SYN/ACK captured before SYN")
-		setting = "capture.synack_first: true"
+		fixSetting = "capture.synack_first: true"
 	case pipeline.FaultMidstream:
 		s.Title = wordingf("会话缺少握手", "Sessions without a handshake")
-		setting = "capture.midstream: true"
+		fixSetting = "capture.midstream: true"
 	case pipeline.FaultOneSided:
 		s.Title = wordingf("只有一个方向的流量", "Only one direction is captured")
-		setting = "capture.async_oneside: true"
+		fixSetting = "capture.async_oneside: true"
 	}
 	result := wordingf("未检测", "were not inspected")
 	switch {
@@ -86,8 +86,8 @@ func spotForFault(f pipeline.Fault) api.BlindSpot {
 		if 2*f.Count >= f.Of {
 			s.Severity = api.SeverityBlind
 		}
-		if setting != "" {
-			s.Advice = wordingf("在配置文件中设置 %s，然后重启节点", "set %s in the configuration and restart the node", setting)
+		if fixSetting != "" {
+			s.Advice = wordingf("在配置文件中设置 %s，然后重启节点", "set %s in the configuration and restart the node", fixSetting)
 		}
 		if f.Kind == pipeline.FaultOneSided {
 			s.Advice = api.Wording{
