@@ -15,7 +15,7 @@ const (
 )
 
 // Alarm raises an alert when a source has no traffic or keeps dropping packets, another if the severity rises from
-// warning to blind, and a last one when the outage ends. It is not safe for concurrent use.
+// warning to blind (the highest), and a last one when the outage ends. It is not safe for concurrent use.
 type Alarm struct {
 	Node    string
 	outages []*outage // at most two for each source
@@ -38,6 +38,7 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 		}
 		o := a.recordOutage(s, f.Now)
 		present = append(present, o)
+		// Alert once per severity, and never again after an alert of the highest severity.
 		if o.duration >= alarmAfter && o.raisedSeverity != s.Severity && o.raisedSeverity != api.SeverityBlind {
 			o.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(o))
 		}
@@ -45,6 +46,7 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
 		o.present = slices.Contains(present, o)
 		over := f.Now.Sub(o.last) >= clearAfter
+		// Announce the recovery only if an alert was raised and the source still exists.
 		if over && o.raisedSeverity != "" &&
 			slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == o.spot.Source }) {
 			due = append(due, a.restoredAlert(o))

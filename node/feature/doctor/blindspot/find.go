@@ -134,6 +134,8 @@ func noRules(d api.Detection) api.BlindSpot {
 func (f *Facts) ruleSpots() []api.BlindSpot {
 	d, s := f.Detection, noRules(f.Detection)
 	switch {
+	// Having no rules is only a note on a node that merely receives alerts from child sites. On any other node, the
+	// next case keeps the blind spot as noRules made it.
 	case CountRules(d) == 0 && f.needsNoSource() && !f.Siblings:
 		s.Severity = api.SeverityNote
 	case CountRules(d) == 0:

@@ -38,6 +38,9 @@ func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
 	return sortBySeverity(list)
 }
 
+// spotForFault describes a capture fault, which affects f.Count out of f.Of segments, flows or sessions. f.Handled
+// means that this traffic was inspected despite the fault. Otherwise the fault is a warning, or has the highest
+// severity if it affects at least half.
 func spotForFault(f pipeline.Fault) api.BlindSpot {
 	s := api.BlindSpot{ID: string(f.Kind), Severity: api.SeverityNote, Count: f.Count, Of: max(f.Of, f.Count)}
 	unit := wordingf("个 TCP 会话", "TCP sessions")
