@@ -15,7 +15,9 @@ const probesMax = 1000
 
 // ProbeAreas lists the areas that a probe watches.
 type ProbeAreas struct {
-	Probe string   `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
+	// Probe is the probe's ID.
+	Probe string `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
+	// An empty list removes the probe's assignment.
 	Areas []string `json:"areas" maxItems:"3" enum:"wan,man,cloud" doc:"none: forget it"`
 }
 
@@ -67,6 +69,7 @@ func (a *Assignments) Set(ctx context.Context, current ProbeCoverage, in ProbeAr
 			next.Head = before.Head
 		case !errors.Is(err, docstore.ErrUnknown):
 			return err
+		// The probe has no assignment, so there is nothing to remove.
 		case len(in.Areas) == 0:
 			return nil
 		}
