@@ -114,10 +114,10 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 		return err
 	}
 	r.flags.Rows("")
-	var missing error
+	var exitErr error
 	for _, s := range all.Standards {
 		if slices.ContainsFunc(s.Clauses, func(c api.Clause) bool { return c.State == api.Missing }) {
-			missing = command.Exit(1)
+			exitErr = command.Exit(1)
 		}
 		if *r.flags.JSON {
 			if err := command.PrintJSON(r.Stdout, s); err != nil {
@@ -135,7 +135,7 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 		}
 		fmt.Fprintf(r.Stdout, "%s\n\n", doctor.Summarize(s).In(r.lang))
 	}
-	return missing
+	return exitErr
 }
 
 func (r doctorRun) printLine(state, name string, w api.Wording) {

@@ -17,16 +17,16 @@ import (
 // nodeHealth returns this node's part of the health report that the site sends to its parent.
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	d := m.detection.Status()
-	in := m.Intake.Stats()
+	intake := m.Intake.Stats()
 	h := &wire.SiteHealth{
-		Waiting:     in.Spooled + m.storage.OldSpool.Waiting(),
+		Waiting:     intake.Spooled + m.storage.OldSpool.Waiting(),
 		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
 		Indicators:  uint32(d.Indicators),
 		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
-	if in.Waiting { // otherwise the queued records are merely in transit
-		h.Waiting += uint64(in.Queued)
+	if intake.Waiting { // otherwise the queued records are merely in transit
+		h.Waiting += uint64(intake.Queued)
 	}
 	if m.Config.Enforce.Mode == config.EnforceOff {
 		h.Enforcement = sitehealth.EnforcementOff

@@ -97,7 +97,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	c := m.Config
-	in := func(dir string) string { return filepath.Join(c.Data, dir) }
+	dataPath := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
 		Config:      c,
 		Version:     m.Version,
@@ -109,11 +109,11 @@ func (m *Module) open(h *module.Host) error {
 		Clock:       m.Clock,
 		Expires:     func() time.Time { return m.Cred.Certificate().NotAfter() },
 		DataLocations: []doctor.DataLocation{
-			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{in(format.StoreDir)}},
-			{Kind: "archive", Days: c.History.Days, Dirs: []string{in(format.ArchiveDir)}},
+			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
+			{Kind: "archive", Days: c.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
 			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), c.Files.Store}},
-			{Kind: "ledger", Dirs: []string{in(format.StateDir), in(format.RaftDir)}},
-			{Kind: "waiting", Dirs: []string{in(format.EventsDir), in(format.SpoolDir)}},
+			{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},
+			{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
 		},
 	}
 	zones, err := enrich.ReadZones(c)

@@ -46,7 +46,7 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 		func(ctx context.Context, in *api.Body[api.ComplianceRequest]) (api.ComplianceFile, error) {
 			return doc.Export(ctx, in.Body)
 		})
-	type chosen struct {
+	type feedQuery struct {
 		ID string `query:"id" doc:"the feed whose samples are wanted"`
 	}
 	api.Handle(s, tag, api.Operation{
@@ -56,7 +56,7 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 		Need:    user.RightLook,
 		Summary: "Sensors and senders of logs by zone, with their rates",
 	},
-		func(_ context.Context, in *chosen) (api.Feeds, error) { return feeds(in.ID), nil })
+		func(_ context.Context, in *feedQuery) (api.Feeds, error) { return feeds(in.ID), nil })
 }
 
 // RouteSelfTest runs a self-test.
