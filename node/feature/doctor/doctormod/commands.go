@@ -77,6 +77,8 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 	d, err := Diagnose(ctx, c)
 	if err != nil {
 		dir, _ := r.flags.DataDir() // a remote node has no local directory
+		// If a local node is merely not running, fall back to the checks of the machine. err is still returned at the
+		// end.
 		if _, statErr := os.Stat(dir); modules || statErr != nil || api.CodeOf(err) != api.CodeNotRunning {
 			return err
 		}

@@ -44,6 +44,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	add := func(id, level, detail string) {
 		h.Problems = append(h.Problems, sitehealth.Problem(id, level, m.Config.Node, detail))
 	}
+	// refusal is the reason why the ledger accepts no writes, or nil if it does.
 	refusal := m.storage.Refusal()
 	switch {
 	case refusal == nil:
@@ -72,7 +73,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		switch {
 		case s.Severity == api.SeverityNote:
 		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty:
-			// such alerts still reach the sites above
+			// Missing notifications or duty officers do not make the site blind, because its alerts still reach the
+			// sites above.
 			add(s.ID, api.SiteBlind, s.Source)
 		case slices.ContainsFunc(impaired, func(c api.BlindSpot) bool { return c.ID == s.ID && c.Source == s.Source }):
 			add(s.ID, api.SiteDegraded, s.Source)
