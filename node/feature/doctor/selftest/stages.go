@@ -211,7 +211,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
-	wanted := map[uint32]uint64{}
+	targetByEpoch := map[uint32]uint64{}
 	var err error
 	arrived := pollUntil(ctx, func() bool {
 		var balances api.Balances
@@ -219,19 +219,19 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 		if err != nil {
 			return true
 		}
-		all := true
-		for _, l := range balances.Streams {
-			if l.Origin == t.Site.String() && l.Class == wire.ClassAlarm.Word() {
-				if _, ok := wanted[l.Epoch]; !ok {
-					wanted[l.Epoch] = l.Produced
+		allAcked := true
+		for _, stream := range balances.Streams {
+			if stream.Origin == t.Site.String() && stream.Class == wire.ClassAlarm.Word() {
+				if _, ok := targetByEpoch[stream.Epoch]; !ok {
+					targetByEpoch[stream.Epoch] = stream.Produced
 				}
-				all = all && l.Produced-l.Pending >= wanted[l.Epoch]
+				allAcked = allAcked && stream.Produced-stream.Pending >= targetByEpoch[stream.Epoch]
 			}
 		}
-		if !all && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
+		if !allAcked && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
 			err = errLinkDown
 		}
-		return err != nil || all && len(wanted) > 0
+		return err != nil || allAcked && len(targetByEpoch) > 0
 	})
 	if err != nil && !errors.Is(err, errLinkDown) {
 		return internalFailure(err)
