@@ -211,6 +211,8 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
+	// The target for each stream is the number of records that it had when it was first seen. Later records are not
+	// waited for.
 	targetByEpoch := map[uint32]uint64{}
 	var err error
 	arrived := pollUntil(ctx, func() bool {
