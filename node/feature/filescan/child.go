@@ -39,23 +39,23 @@ type childRequest struct {
 // Serve runs the child process. The first byte of its output signals that it is sandboxed and ready, so any later crash
 // is attributed to the file.
 func Serve(in io.Reader, out io.Writer) error {
-	var o childRequest
+	var request childRequest
 	d := json.NewDecoder(in)
-	if err := errors.Join(sandbox.Self(sandbox.Limits{Memory: memoryMax, CPU: cpuMax}), d.Decode(&o)); err != nil {
+	if err := errors.Join(sandbox.Self(sandbox.Limits{Memory: memoryMax, CPU: cpuMax}), d.Decode(&request)); err != nil {
 		return err
 	}
-	k, err := specimen.Learn(o.Documents...)
+	analyzer, err := specimen.Learn(request.Documents...)
 	if err != nil {
 		return err
 	}
-	data := make([]byte, o.Size)
+	data := make([]byte, request.Size)
 	if _, err := io.ReadFull(io.MultiReader(d.Buffered(), in), data); err != nil {
 		return err
 	}
 	if _, err := io.WriteString(out, "\n"); err != nil {
 		return err
 	}
-	report, err := json.Marshal(k.Analyze(o.Name, data))
+	report, err := json.Marshal(analyzer.Analyze(request.Name, data))
 	if err == nil {
 		_, err = fmt.Fprintf(out, "\n%s", report) // on its own line, because a library may have printed output
 	}
@@ -68,7 +68,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	if len(data) == 0 || len(data) > BytesMax {
 		return specimen.Report{}, ErrSize
 	}
-	head, err := json.Marshal(childRequest{name, len(data), traits})
+	header, err := json.Marshal(childRequest{name, len(data), traits})
 	if err != nil {
 		return specimen.Report{}, err
 	}
@@ -76,7 +76,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	defer cancel()
 	var out, stderr boundedBuffer
 	child := sandbox.SelfCommand(limited, ChildCommand)
-	child.Stdin = io.MultiReader(bytes.NewReader(head), bytes.NewReader(data))
+	child.Stdin = io.MultiReader(bytes.NewReader(header), bytes.NewReader(data))
 	child.Stdout = &out
 	child.Stderr = &stderr
 	err = child.Run()

@@ -18,14 +18,14 @@ var ErrUnknown = errors.New("no file with that SHA-256 was analyzed at this site
 
 // File is a site's stored report and sightings for one file.
 type File struct {
-	SHA256     string          `json:"sha256"`
-	Report     specimen.Report `json:"report"`
-	AnalyzedAt time.Time       `json:"judged"`
-	Knowledge  string          `json:"knowledge" doc:"a digest of the documents by which it was judged"`
-	First      time.Time       `json:"first"`
-	Seen       int             `json:"seen"`
-	Sightings  []Sighting      `json:"sightings" doc:"the last ten, the newest first"`
-	Similar    []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
+	SHA256       string          `json:"sha256"`
+	Report       specimen.Report `json:"report"`
+	AnalyzedAt   time.Time       `json:"judged"`
+	TraitsDigest string          `json:"knowledge" doc:"a digest of the documents by which it was judged"`
+	FirstSeen    time.Time       `json:"first"`
+	TimesSeen    int             `json:"seen"`
+	Sightings    []Sighting      `json:"sightings" doc:"the last ten, the newest first"`
+	Similar      []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
 // Sighting is one occurrence of a file.
@@ -38,16 +38,16 @@ type Sighting struct {
 
 // Summary is a file's entry in a list.
 type Summary struct {
-	SHA256  string          `json:"sha256"`
-	Verdict string          `json:"verdict"`
-	Score   int             `json:"score"`
-	Family  string          `json:"family,omitempty"`
-	Why     specimen.Reason `json:"why,omitzero"`
-	Size    int             `json:"size"`
-	Seen    int             `json:"seen"`
-	Last    Sighting        `json:"last"`
+	SHA256    string          `json:"sha256"`
+	Verdict   string          `json:"verdict"`
+	Score     int             `json:"score"`
+	Family    string          `json:"family,omitempty"`
+	Why       specimen.Reason `json:"why,omitzero"`
+	Size      int             `json:"size"`
+	TimesSeen int             `json:"seen"`
+	Last      Sighting        `json:"last"`
 
-	fuzzy string // TLSH hash of the outermost part that has one
+	tlsh string // TLSH hash of the outermost part that has one
 }
 
 // Filter selects files.
@@ -76,17 +76,17 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 		return
 	}
 	s := Summary{
-		SHA256:  it.Key,
-		Verdict: r.Verdict,
-		Score:   r.Score,
-		Family:  r.Family,
-		Why:     r.Gravest(),
-		Size:    r.Parts[0].Size,
-		Seen:    f.Seen,
-		Last:    f.Sightings[0],
+		SHA256:    it.Key,
+		Verdict:   r.Verdict,
+		Score:     r.Score,
+		Family:    r.Family,
+		Why:       r.Gravest(),
+		Size:      r.Parts[0].Size,
+		TimesSeen: f.TimesSeen,
+		Last:      f.Sightings[0],
 	}
 	for _, p := range r.Parts {
-		s.fuzzy = cmp.Or(s.fuzzy, p.TLSH)
+		s.tlsh = cmp.Or(s.tlsh, p.TLSH)
 	}
 	svc.index[it.Key] = s
 }
@@ -144,7 +144,7 @@ func (svc *Service) File(digest string) (File, error) {
 	}
 	f, _, err := svc.files.Get(svc.site, found[0].SHA256)
 	similar := svc.filterSummaries(func(s *Summary) bool {
-		return s.SHA256 != f.SHA256 && specimen.Distance(s.fuzzy, found[0].fuzzy) <= specimen.Akin
+		return s.SHA256 != f.SHA256 && specimen.Distance(s.tlsh, found[0].tlsh) <= specimen.Akin
 	})
 	f.Similar = similar[:min(len(similar), 20)]
 	return f, err

@@ -84,7 +84,7 @@ type Service struct {
 
 // New returns a Service and indexes the stored reports.
 func New(cfg Config) (*Service, error) {
-	b := &Service{
+	svc := &Service{
 		cfg:          cfg,
 		site:         cfg.Observations.Site(),
 		queue:        make(chan *Sample, queueMax),
@@ -92,12 +92,12 @@ func New(cfg Config) (*Service, error) {
 		index:        map[string]Summary{},
 		queuedByHost: map[string]int{},
 	}
-	b.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{
+	svc.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{
 		Name: "specimens",
 		TTL:  180 * 24 * time.Hour,
 	})
-	b.traitPolicies.Store(new([]string))
-	return b, b.files.Watch(b.updateIndex)
+	svc.traitPolicies.Store(new([]string))
+	return svc, svc.files.Watch(svc.updateIndex)
 }
 
 // Build implements policy.Builder for policies of file traits. The policies of lower sites come later, and so take
@@ -108,10 +108,10 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Compare(a.Key.String(), b.Key.String())
 	}) {
-		if k, err := specimen.Learn(append(texts, string(d.Body))...); err != nil {
+		if combined, err := specimen.Learn(append(texts, string(d.Body))...); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			texts, size = append(texts, string(d.Body)), k.Size()
+			texts, size = append(texts, string(d.Body)), combined.Size()
 		}
 	}
 	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return size, nil }, refused
@@ -184,9 +184,9 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	if err != nil {
 		return f, err
 	}
-	knowledge := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
+	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
-	if s.From == FromPerson || f.Knowledge != knowledge || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
+	if s.From == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
 		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
 		if err != nil {
@@ -194,15 +194,15 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 		}
 		svc.Analyzed.Add(1)
 		// keep the higher score: a harmless file name must not clear a file seen under a deceptive one
-		if f.Knowledge != knowledge || report.Score >= f.Report.Score {
+		if f.TraitsDigest != traitsDigest || report.Score >= f.Report.Score {
 			f.Report = report
 			f.AnalyzedAt = now
-			f.Knowledge = knowledge
+			f.TraitsDigest = traitsDigest
 		}
 	}
 	f.SHA256 = part.SHA256
-	f.First = cmp.Or(f.First, now)
-	f.Seen = f.Seen + 1
+	f.FirstSeen = cmp.Or(f.FirstSeen, now)
+	f.TimesSeen = f.TimesSeen + 1
 	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
 	if s.From != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
 		svc.cfg.Raise(s.alert(f.SHA256, &report))

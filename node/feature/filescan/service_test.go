@@ -51,7 +51,7 @@ func TestAFileIsJudgedOnceAndAgainByNewKnowledge(t *testing.T) {
 		t.Fatal(err, refused)
 	}
 	comes(specimen.Malicious, 2, 1)
-	if f, err := b.File(alerts[0].Indicator[:8]); err != nil || f.Seen != 3 || alerts[0].Entity != "host:web1" {
+	if f, err := b.File(alerts[0].Indicator[:8]); err != nil || f.TimesSeen != 3 || alerts[0].Entity != "host:web1" {
 		t.Errorf("%+v, %v, %+v", f, err, alerts[0])
 	}
 	if b.List(Filter{Text: "WEB1"}).Total != 1 || b.List(Filter{Verdict: specimen.Clean}).Total != 0 {

@@ -158,7 +158,7 @@ func fileListCommand() command.Command {
 						command.Word(s.Verdict),
 						command.FormatTime(s.Last.At),
 						command.Word(s.Last.From),
-						s.Seen,
+						s.TimesSeen,
 						s.Last.Name,
 						api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang()),
 					}
