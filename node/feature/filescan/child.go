@@ -62,8 +62,8 @@ func Serve(in io.Reader, out io.Writer) error {
 	return err
 }
 
-// AnalyzeInSandbox analyses a file in a child process, with the built-in traits and the given ones. A file that
-// exhausts the child's limits is reported as suspicious.
+// AnalyzeInSandbox analyses a file in a child process, with the built-in traits (detection rules) and the given trait
+// documents. A file that exhausts the child's limits is reported as suspicious.
 func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []string) (specimen.Report, error) {
 	if len(data) == 0 || len(data) > BytesMax {
 		return specimen.Report{}, ErrSize
@@ -89,6 +89,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	case json.Unmarshal(out[bytes.LastIndexByte(out, '\n')+1:], &r) == nil && len(r.Parts) > 0:
 		return r, nil
 	}
+	// The child started but produced no report, so the file crashed it or exhausted its limits.
 	part := specimen.Describe(name, data)
 	part.Unread = "limits"
 	part.Reasons = []specimen.Reason{

@@ -128,6 +128,7 @@ func (svc *Service) List(f Filter) Page {
 	text := strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
+		// An empty f.Verdict matches every verdict.
 		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict &&
 			(text == "" ||
 				strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))

@@ -100,8 +100,8 @@ func New(cfg Config) (*Service, error) {
 	return svc, svc.files.Watch(svc.updateIndex)
 }
 
-// Build implements policy.Builder for policies of file traits. The policies of lower sites come later, and so take
-// precedence.
+// Build implements policy.Builder for policies of file traits, which are the rules for analysing files. The policies of
+// lower sites come later, and so take precedence.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
 	size, refused := 0, map[policy.Key]string{}
@@ -193,7 +193,8 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 			return f, err
 		}
 		svc.Analyzed.Add(1)
-		// keep the higher score: a harmless file name must not clear a file seen under a deceptive one
+		// With unchanged traits, keep the higher score. A harmless file name must not clear a file that was seen under
+		// a deceptive one.
 		if f.TraitsDigest != traitsDigest || report.Score >= f.Report.Score {
 			f.Report = report
 			f.AnalyzedAt = now
@@ -256,6 +257,7 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 	} else {
 		a.AppProto = s.Where
 	}
+	// label adds text to the metadata under name, which holds up to 8 distinct values.
 	label := func(name, text string) {
 		if list := a.Metadata[name]; text != "" && len(list) < 8 && !slices.Contains(list, text) {
 			a.Metadata[name] = append(list, text)
