@@ -35,7 +35,7 @@ func fileAnalyzeCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			var outcome, unread error
+			var exitStatus, fileErrors error
 			f.Rows("")
 			progress := e.Progress()
 			for i, name := range f.Args {
@@ -47,13 +47,13 @@ func fileAnalyzeCommand() command.Command {
 					progress.Done()
 				}
 				if r.Verdict != specimen.Clean {
-					outcome = command.Exit(command.ExitFailed)
+					exitStatus = command.Exit(command.ExitFailed)
 				}
 				switch {
 				case ctx.Err() != nil:
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
 					// these formats end with a single error object
-					unread = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
+					fileErrors = errors.Join(fileErrors, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
 					err = nil
 				case err != nil:
 					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name,
@@ -67,7 +67,7 @@ func fileAnalyzeCommand() command.Command {
 					return err
 				}
 			}
-			return cmp.Or(unread, outcome)
+			return cmp.Or(fileErrors, exitStatus)
 		},
 	}
 }
@@ -75,11 +75,11 @@ func fileAnalyzeCommand() command.Command {
 // newFileAnalyzer returns a function that analyses a file, on the node if submit is set, and otherwise in a local child
 // process.
 func newFileAnalyzer(
-	ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool,
+	ctx context.Context, e command.Env, f *command.Flags, traitsFile string, submit bool,
 ) (analyze func(string, []byte) (specimen.Report, error), err error) {
 	var text []byte
 	switch {
-	case submit && traits != "":
+	case submit && traitsFile != "":
 		return nil, command.Usagef("the node uses the policies in force: issue yours as a policy of the kind traits")
 	case submit:
 		c, err := f.Client()
@@ -87,13 +87,13 @@ func newFileAnalyzer(
 			file, err := AnalyzeSample(ctx, c, SampleUpload{Name: name, Content: data})
 			return file.Report, err
 		}, err
-	case traits != "":
-		text, err = command.ReadText(e, traits, filescan.BytesMax)
+	case traitsFile != "":
+		text, err = command.ReadText(e, traitsFile, filescan.BytesMax)
 		if err != nil {
 			return nil, err
 		}
 		if _, err := specimen.Learn(string(text)); err != nil {
-			return nil, fmt.Errorf("%s: %w", traits, err)
+			return nil, fmt.Errorf("%s: %w", traitsFile, err)
 		}
 	}
 	return func(name string, data []byte) (specimen.Report, error) {

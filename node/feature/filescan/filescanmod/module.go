@@ -31,10 +31,10 @@ type Module struct {
 // New returns the module, not yet open.
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
-	m.sensor.Hooks.ScanFiles = func(c *file.Config, keep *file.StoreConfig) {
+	m.sensor.Hooks.ScanFiles = func(c *file.Config, store *file.StoreConfig) {
 		c.Wanted = dissect.Worth
-		keep.Kept = m.offerStoredFile
-		keep.FileBytesMax = filescan.BytesMax
+		store.Kept = m.offerStoredFile
+		store.FileBytesMax = filescan.BytesMax
 	}
 	return m
 }

@@ -33,7 +33,7 @@ func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 		func(_ context.Context, in *filescan.Filter) (filescan.Page, error) {
 			return scanner.List(*in), nil
 		})
-	type which struct {
+	type digestInput struct {
 		Digest string `path:"sha256" maxLength:"64" doc:"or a beginning that only one has"`
 	}
 	api.Handle(s, tag, api.Operation{
@@ -43,7 +43,7 @@ func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 		Need:    user.RightAlerts,
 		Summary: "A file's verdict, its reasons, and where it was seen",
 	},
-		func(_ context.Context, in *which) (filescan.File, error) {
+		func(_ context.Context, in *digestInput) (filescan.File, error) {
 			return toAPIProblem(scanner.File(in.Digest))
 		})
 	api.Handle(s, tag, api.Operation{
