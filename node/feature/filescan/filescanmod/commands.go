@@ -52,7 +52,7 @@ func fileAnalyzeCommand() command.Command {
 				switch {
 				case ctx.Err() != nil:
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
-					// these formats end with a single error object
+					// These formats end with a single error object, so collect the errors until the end.
 					fileErrors = errors.Join(fileErrors, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
 					err = nil
 				case err != nil:

@@ -31,6 +31,7 @@ type Module struct {
 // New returns the module, not yet open.
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
+	// Have the sensor extract from traffic the files that can be analysed, and queue each one after it has been stored.
 	m.sensor.Hooks.ScanFiles = func(c *file.Config, store *file.StoreConfig) {
 		c.Wanted = dissect.Worth
 		store.Kept = m.offerStoredFile

@@ -34,6 +34,7 @@ func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 			return scanner.List(*in), nil
 		})
 	type digestInput struct {
+		// Digest is the file's SHA-256, or a prefix that matches only one file.
 		Digest string `path:"sha256" maxLength:"64" doc:"or a beginning that only one has"`
 	}
 	api.Handle(s, tag, api.Operation{
