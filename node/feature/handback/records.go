@@ -96,7 +96,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	}
 	buffered := bufio.NewWriter(conn)
 	out := json.NewEncoder(buffered)
-	last := &end{Alerts: alertsByEpoch(streams)}
+	endFrame := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
 			if err := out.Encode(frame{
@@ -113,7 +113,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := l.Reader.BatchesOf(ctx, child, class, r.Since, func(e *journal.Entry) error {
 			if e.Gap != nil {
-				last.Gaps += e.Records
+				endFrame.Gaps += e.Records
 				return nil
 			}
 			packed, err := l.Codec.Packed(e, l.Sealer)
@@ -125,7 +125,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 			return err
 		}
 	}
-	if err := out.Encode(frame{End: last}); err != nil {
+	if err := out.Encode(frame{End: endFrame}); err != nil {
 		return err
 	}
 	return buffered.Flush()
@@ -169,14 +169,14 @@ type collector struct {
 	since        time.Time
 	until        time.Time // later records belong to the restored site
 
-	heads  []journal.Hash
-	before map[journal.Hash]journal.Hash // chain head after a batch → head before it
-	bytes  int
+	signedHeads   []journal.Hash
+	previousHead  map[journal.Hash]journal.Hash // chain head after a batch → head before it
+	retainedBytes int
 	lostData
 }
 
 func (c *collector) read(r io.Reader) error {
-	c.before = map[journal.Hash]journal.Hash{}
+	c.previousHead = map[journal.Hash]journal.Hash{}
 	lines := readLines(r)
 	for range framesMax {
 		var f frame
@@ -204,7 +204,7 @@ func (c *collector) addHead(encoded []byte) {
 		slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool {
 			return h.Verify(ownKeyVerifier{c.site, k}) == nil
 		}) {
-		c.heads = append(c.heads, h.Head)
+		c.signedHeads = append(c.signedHeads, h.Head)
 	}
 }
 
@@ -215,10 +215,10 @@ func (c *collector) addBatch(b *batch) error {
 	}
 	link := journal.Link{First: b.First, Before: journal.Hash(b.Before), Last: b.First + uint64(len(list)) - 1}
 	link.After = journal.Next(link.Before, b.First, len(list), b.Ingest, journal.RootOf(journal.Leaves(list)))
-	if _, duplicate := c.before[link.After]; duplicate {
+	if _, duplicate := c.previousHead[link.After]; duplicate {
 		return nil
 	}
-	c.before[link.After] = link.Before
+	c.previousHead[link.After] = link.Before
 	ingest := time.Unix(0, b.Ingest) // covered by the hash, so old batches cannot be passed off as lost ones
 	if ingest.Before(c.since) || !ingest.Before(c.until) || c.localBatches[link.After] {
 		return nil
@@ -228,8 +228,8 @@ func (c *collector) addBatch(b *batch) error {
 			continue
 		}
 		r.Parts = []journal.Part{{Tag: journal.What, Data: slices.Clone(r.Parts[0].Data)}}
-		c.bytes += 256 + len(r.Parts[0].Data)
-		if c.bytes > maxRetainedBytes {
+		c.retainedBytes += 256 + len(r.Parts[0].Data)
+		if c.retainedBytes > maxRetainedBytes {
 			return errTooMuchData
 		}
 		r.At = b.Ingest
@@ -242,8 +242,8 @@ func (c *collector) addBatch(b *batch) error {
 // the lost alerts.
 func (c *collector) finish(e *end) {
 	signed := map[journal.Hash]bool{}
-	for _, head := range c.heads {
-		for more := true; more && !signed[head]; head, more = c.before[head] {
+	for _, head := range c.signedHeads {
+		for more := true; more && !signed[head]; head, more = c.previousHead[head] {
 			signed[head] = true
 		}
 	}

@@ -24,7 +24,7 @@ type RevokeFunc func(ctx context.Context, name, reason string, restored time.Tim
 
 // outcome is the result of a hand-back as shown to operators: the changes that were recovered, and those that need a
 // manual check.
-type outcome struct{ returned, needsReview []string }
+type outcome struct{ recoveredChanges, needsReview []string }
 
 // accountState is the final state of one account according to the lost audit entries.
 type accountState struct {
@@ -47,11 +47,11 @@ const (
 	maxListedChanges = 10
 )
 
-func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (outcome, error) {
+func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time) (outcome, error) {
 	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
 	var filings [][]byte
 	unsigned := 0
-	for _, rec := range l.records {
+	for _, rec := range lost.records {
 		if rec.Type == directory.RecordType && rec.signed {
 			filings = append(filings, rec.Payload())
 		} else if rec.Type == directory.RecordType {
@@ -67,7 +67,7 @@ func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (o
 			return outcome{}, err
 		}
 	}
-	taken, err := s.Directory(ctx, filings, restored)
+	recovered, err := s.Directory(ctx, filings, restored)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -76,11 +76,11 @@ func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (o
 			*to = append(*to, fmt.Sprint(what, ": ", n))
 		}
 	}
-	count(&r.returned, taken.Changed, "entries of the directory")
-	count(&r.returned, int(l.alerts), "alerts that stay at the sites above")
-	count(&r.needsReview, taken.Masked, "assets whose owner came back masked")
-	count(&r.needsReview, taken.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
-	count(&r.needsReview, l.gaps, "audit lines and filings that were given up on the way")
+	count(&r.recoveredChanges, recovered.Changed, "entries of the directory")
+	count(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
+	count(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
+	count(&r.needsReview, recovered.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
+	count(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.others); n > 0 {
 		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n,
 			strings.Join(r.others[:min(n, maxListedChanges)], "; ")))
@@ -90,47 +90,47 @@ func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (o
 
 func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) error {
 	var revoke RevokeFunc
-	word, name, _ := strings.Cut(l.Object, " ")
+	objectKind, name, _ := strings.Cut(l.Object, " ")
 	switch {
 	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
-		r.noteAccount(l, signed)
+		r.trackAccountChange(l, signed)
 		return nil
 	case l.Kind == register.KindDecide && strings.HasPrefix(l.What, "revoked") && !strings.Contains(l.Object, "/"):
 		revoke = r.RevokeSite
-		word = "site"
+		objectKind = "site"
 		name = l.Object
 	case l.Kind == thirdparty.KindRevoke:
 		revoke = r.RevokePlatform
-	case l.Kind == docstore.KindChange && word == "host" && l.What == "revoke":
+	case l.Kind == docstore.KindChange && objectKind == "host" && l.What == "revoke":
 		revoke = r.RevokeHost
 	case l.Kind == user.KindAdmission && l.What == "ended":
 		revoke = r.endAdmission
 	default:
-		r.noteOther(l)
+		r.reportChange(l)
 		return nil
 	}
 	if !signed {
 		r.needsReview = append(r.needsReview,
-			fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", word+" "+name))
+			fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", objectKind+" "+name))
 		r.needsReview = r.needsReview[:min(len(r.needsReview), 10*maxListedChanges)]
 		return nil
 	}
 	changed, err := revoke(ctx, name, replayReason, r.restored)
 	if changed && err == nil {
-		r.returned = append(r.returned, word+" "+name+" is revoked")
+		r.recoveredChanges = append(r.recoveredChanges, objectKind+" "+name+" is revoked")
 	}
 	return err
 }
 
-// noteOther lists a change made by a user, unless that change is recovered in another way.
-func (r *replayer) noteOther(l audit.Line) {
-	word, _, _ := strings.Cut(l.Object, " ")
+// reportChange lists a change made by a user, unless that change is recovered in another way.
+func (r *replayer) reportChange(l audit.Line) {
+	objectKind, _, _ := strings.Cut(l.Object, " ")
 	switch {
 	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator,
 		!slices.Contains(l.Topics(), audit.TopicNotable):
 	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind),
 		l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
-	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, word):
+	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind):
 	default:
 		object := l.Object
 		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
@@ -140,13 +140,13 @@ func (r *replayer) noteOther(l audit.Line) {
 	}
 }
 
-// noteAccount records a change of an account. An unsigned entry is trusted only if it disables the account: a site
+// trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account: a site
 // signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
-func (r *replayer) noteAccount(l audit.Line, signed bool) {
+func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 	number := user.NumberOf(l.Object)
 	change := user.ParseChange(l.What)
 	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
-		r.noteOther(l) // the account was created after the backup
+		r.reportChange(l) // the account was created after the backup
 		return
 	}
 	a := r.accounts[number]
@@ -166,7 +166,7 @@ func (r *replayer) noteAccount(l audit.Line, signed bool) {
 		a.Groups = change.Groups
 	}
 	if !stop {
-		r.noteOther(l)
+		r.reportChange(l)
 	}
 }
 
@@ -186,14 +186,14 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 		return err
 	}
 	var change user.Change
-	what := "account " + old.Name + " has lost roles or groups"
+	message := "account " + old.Name + " has lost roles or groups"
 	if old.Source == "" {
 		change.Roles = intersect(old.Own, a.Roles)
 		change.Groups = intersect(old.Groups, a.Groups)
 	}
 	if a.Stopped != nil && *a.Stopped != "" && old.Stopped == "" {
 		change.Stopped = new(fmt.Sprintf("%.200s", *a.Stopped))
-		what = "account " + old.Name + " is stopped"
+		message = "account " + old.Name + " is stopped"
 	}
 	if change.Roles == nil && change.Groups == nil && change.Stopped == nil {
 		return nil
@@ -206,9 +206,9 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	case err != nil:
 		return err
 	case a.unsigned && change.Stopped != nil:
-		r.needsReview = append(r.needsReview, what+" by a line that this site had not signed yet: check that")
+		r.needsReview = append(r.needsReview, message+" by a line that this site had not signed yet: check that")
 	default:
-		r.returned = append(r.returned, what)
+		r.recoveredChanges = append(r.recoveredChanges, message)
 	}
 	return nil
 }

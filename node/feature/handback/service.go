@@ -75,16 +75,16 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	}
 	s.Docs.Settle(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
-	for asked, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
+	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
 		err := s.fetchRecords(ctx, open)
-		if empty := s.Observations.IsEmpty(); empty && !asked || !empty && !s.Observations.HandedBack() {
+		if empty := s.Observations.IsEmpty(); empty && !parentHadNone || !empty && !s.Observations.HandedBack() {
 			fetchErr := s.fetchObservations(ctx, open)
 			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
-			asked, err = fetchErr == nil && s.Observations.IsEmpty(), errors.Join(err, fetchErr)
+			parentHadNone, err = fetchErr == nil && s.Observations.IsEmpty(), errors.Join(err, fetchErr)
 		} else {
-			asked = asked && empty
+			parentHadNone = parentHadNone && empty
 		}
 		pause = pollInterval
 		if err != nil {
@@ -95,12 +95,12 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	return nil
 }
 
-func askParent(ctx context.Context, open dialFunc, what string, talk func(io.ReadWriter) error) error {
+func askParent(ctx context.Context, open dialFunc, dataKind string, talk func(io.ReadWriter) error) error {
 	conn, err := open(ctx)
 	if err != nil {
 		return err
 	}
-	return backup.Ask(ctx, conn, what, talk)
+	return backup.Ask(ctx, conn, dataKind, talk)
 }
 
 func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
@@ -126,12 +126,12 @@ func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 }
 
 func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
-	waiting, err := s.pendingRestores()
-	if len(waiting) == 0 {
+	pending, err := s.pendingRestores()
+	if len(pending) == 0 {
 		return err
 	}
-	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: waiting[0].Through, until: waiting[len(waiting)-1].At}
-	for _, r := range waiting {
+	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].Through, until: pending[len(pending)-1].At}
+	for _, r := range pending {
 		for _, b := range r.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
 				c.keys = append(c.keys, key)
@@ -171,15 +171,15 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			return err
 		}
 	}
-	s.Logger.Warn("the parent has reported the changes made since the backup", "back", strings.Join(out.returned, "; "),
+	s.Logger.Warn("the parent has reported the changes made since the backup", "back", strings.Join(out.recoveredChanges, "; "),
 		"by_hand", strings.Join(out.needsReview, "; "))
 	return docstore.Retry(func() error {
-		waiting, err := s.pendingRestores()
+		pending, err := s.pendingRestores()
 		var changes []docstore.Change
-		for _, r := range waiting {
+		for _, r := range pending {
 			done := *r
 			done.ParentAnsweredAt = time.Now()
-			done.Returned = out.returned
+			done.Returned = out.recoveredChanges
 			done.NeedsReview = out.needsReview
 			changes = append(changes, s.Restores.Put(&done))
 		}
