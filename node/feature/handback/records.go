@@ -20,9 +20,10 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// In a hand-back of records, the child sends a request and the parent replies with frames, each a line of JSON: the
-// chain heads that the child has signed, its batches of audit entries and directory filings, and an end frame. Fields
-// may only be added.
+// A hand-back returns to a restored child site the records that it had sent to its parent. The child sends a request,
+// and the parent replies with frames, each a line of JSON: the chain heads (hashes of a record stream up to some point)
+// that the child has signed, its batches of audit entries and directory filings (changes to its units and assets), and
+// an end frame. Fields may only be added.
 type (
 	request struct {
 		Since time.Time `json:"since"`
@@ -74,6 +75,7 @@ func readLine(lines *bufio.Scanner, v any) error {
 	return json.Unmarshal(lines.Bytes(), v)
 }
 
+// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded.
 func alertsByEpoch(streams []*journal.LaneState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, l := range streams {
@@ -198,6 +200,7 @@ func (c *collector) read(r io.Reader) error {
 	return errTooMuchData
 }
 
+// addHead keeps a chain head if one of this site's own keys has signed it, and ignores it otherwise.
 func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
 	if err == nil && h.Kind == journal.Headed &&
@@ -208,6 +211,8 @@ func (c *collector) addHead(encoded []byte) {
 	}
 }
 
+// addBatch records the batch's link in the hash chain. If the batch dates from between the backup and the restore, and
+// this site lacks it, addBatch also keeps its audit entries and directory filings.
 func (c *collector) addBatch(b *batch) error {
 	list, err := c.codec.Unpack(b.Packed)
 	if err != nil || len(b.Before) != len(journal.Hash{}) {
@@ -243,6 +248,7 @@ func (c *collector) addBatch(b *batch) error {
 func (c *collector) finish(e *end) {
 	signed := map[journal.Hash]bool{}
 	for _, head := range c.signedHeads {
+		// A signed head also covers every earlier batch of its chain.
 		for more := true; more && !signed[head]; head, more = c.previousHead[head] {
 			signed[head] = true
 		}

@@ -47,6 +47,8 @@ const (
 	maxListedChanges = 10
 )
 
+// replay applies the data that the parent returned to a site that was restored at the given time. It repeats
+// revocations and account restrictions, recovers the signed directory filings, and lists everything else for review.
 func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time) (outcome, error) {
 	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
 	var filings [][]byte
@@ -88,6 +90,8 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 	return r.outcome, nil
 }
 
+// replayEntry handles one lost audit entry. A revocation is repeated only if the entry is signed. Account changes are
+// collected for restrict.
 func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) error {
 	var revoke RevokeFunc
 	objectKind, name, _ := strings.Cut(l.Object, " ")
@@ -122,7 +126,8 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	return err
 }
 
-// reportChange lists a change made by a user, unless that change is recovered in another way.
+// reportChange lists a notable change by a user or operator for manual review. It skips logins and audit operations,
+// and the changes that are recovered in another way: cases and triage decisions (package acts), units and assets.
 func (r *replayer) reportChange(l audit.Line) {
 	objectKind, _, _ := strings.Cut(l.Object, " ")
 	switch {
@@ -140,8 +145,8 @@ func (r *replayer) reportChange(l audit.Line) {
 	}
 }
 
-// trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account: a site
-// signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
+// trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account: a
+// site signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
 func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 	number := user.NumberOf(l.Object)
 	change := user.ParseChange(l.What)
@@ -180,6 +185,7 @@ func intersect[T comparable](have, want []T) []T {
 	return kept
 }
 
+// restrict disables an account, or removes its roles and groups, as the lost entries did. It never adds a right.
 func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState) error {
 	old, err := r.Users.Account(number)
 	if err != nil {

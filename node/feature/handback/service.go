@@ -77,6 +77,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
 		err := s.fetchRecords(ctx, open)
+		// Fetch the observations if the store is empty and the parent has not already answered that it has none, or if
+		// the store has content but its hand-back has not completed.
 		if empty := s.Observations.IsEmpty(); empty && !parentHadNone || !empty && !s.Observations.HandedBack() {
 			fetchErr := s.fetchObservations(ctx, open)
 			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
@@ -130,6 +132,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	if len(pending) == 0 {
 		return err
 	}
+	// The lost period runs from the end of the first pending restore's backup to the time of the last restore.
 	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].Through, until: pending[len(pending)-1].At}
 	for _, r := range pending {
 		for _, b := range r.Keys {
