@@ -91,6 +91,8 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
+// takeOver moves the lost node's work to the restored node, and retries until that succeeds. It then waits for ctx to
+// end.
 func (m *Module) takeOver(ctx context.Context) error {
 	for retry := (task.Backoff{
 		First: 200 * time.Millisecond,
@@ -133,7 +135,7 @@ func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time
 
 func (m *Module) revokeHost(ctx context.Context, name, reason string, _ time.Time) (bool, error) {
 	err := m.hosts.Service.Revoke(ctx, name, reason)
-	// enrolled after the backup, or already revoked
+	// The host was enrolled after the backup, or is already revoked.
 	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) {
 		return false, nil
 	}
