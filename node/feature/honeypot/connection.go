@@ -35,22 +35,22 @@ type Connection struct {
 // session is a Connection that is still being recorded.
 type session struct {
 	Connection
-	from, to netip.AddrPort
-	bytes    int
-	alerted  emulator.Action
-	counted  bool
-	stored   bool
+	from, to      netip.AddrPort
+	bytes         int
+	alertedAction emulator.Action
+	counted       bool
+	stored        bool
 }
 
-func newSession(c *storedHoneypot, from, to netip.AddrPort) *session {
+func newSession(honeypot *storedHoneypot, from, to netip.AddrPort) *session {
 	now := time.Now()
 	// inverted time, so that the newest sorts first in the store
 	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4])
 	return &session{
 		Connection: Connection{
 			ID:       id,
-			Honeypot: c.ID,
-			Service:  c.Service,
+			Honeypot: honeypot.ID,
+			Service:  honeypot.Service,
 			Source:   from.Addr().String(),
 			Began:    now,
 			Action:   emulator.Connect,
@@ -89,8 +89,8 @@ type actionInfo struct {
 	zh, en string
 }
 
-func infoForAction(d emulator.Action) actionInfo {
-	switch d {
+func infoForAction(action emulator.Action) actionInfo {
+	switch action {
 	case emulator.Login:
 		return actionInfo{alert.High, correlate.Access, "尝试登录", "a login was tried"}
 	case emulator.Command:
@@ -106,7 +106,7 @@ func infoForAction(d emulator.Action) actionInfo {
 // alert returns the session's alert. It carries the start of the transcript to the sites above, and the ID under which
 // this site stores the full transcript.
 func (se *session) alert() *alert.Alert {
-	m := infoForAction(se.Action)
+	info := infoForAction(se.Action)
 	service := strings.ToUpper(se.Service)
 	var lines []string
 	for _, l := range se.Lines {
@@ -115,18 +115,18 @@ func (se *session) alert() *alert.Alert {
 	return &alert.Alert{
 		Detector: Detector,
 		Rule:     se.Service + "." + string(se.Action),
-		Msg:      service + " decoy: " + m.en,
-		Grade:    m.level,
-		Severity: int(m.level),
+		Msg:      service + " decoy: " + info.en,
+		Grade:    info.level,
+		Severity: int(info.level),
 		Proto:    "TCP",
 		Src:      se.from,
 		Dst:      se.to,
 		Line:     fmt.Sprintf("%.1000s", strings.Join(lines, "\n")),
 		Metadata: map[string][]string{
-			"title_zh":           {service + " 蜜罐被触碰：" + m.zh},
+			"title_zh":           {service + " 蜜罐被触碰：" + info.zh},
 			"decoy":              {se.Honeypot},
 			"touch":              {se.ID},
-			correlate.LabelStage: {string(m.stage)},
+			correlate.LabelStage: {string(info.stage)},
 		},
 	}
 }
@@ -141,11 +141,11 @@ type Filter struct {
 func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	list := []Connection{}
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
-		t := it.Value
-		t.Lines = nil
-		if strings.Contains(strings.Join([]string{t.Source, t.Honeypot, t.Service, string(t.Action), t.Summary}, " "),
+		conn := it.Value
+		conn.Lines = nil
+		if strings.Contains(strings.Join([]string{conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary}, " "),
 			filter.Text) {
-			list = append(list, t)
+			list = append(list, conn)
 		}
 		return len(list) < cmp.Or(filter.Limit, 100)
 	})
@@ -154,9 +154,9 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 
 // Connection returns one connection with its transcript.
 func (svc *Service) Connection(id string) (Connection, error) {
-	t, found, err := svc.connections.Get(svc.cfg.Site, id)
+	conn, found, err := svc.connections.Get(svc.cfg.Site, id)
 	if err == nil && !found {
 		err = fmt.Errorf("%w: this site keeps no transcript %q", docstore.ErrUnknown, id)
 	}
-	return t, err
+	return conn, err
 }

@@ -33,9 +33,9 @@ func (r *Report) advice() string {
 func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 	from := r.From.In(duty.Zone)
 	last := printdoc.Date(from.AddDate(0, 0, reportDays-1))
-	barChart := &printdoc.Chart{Caption: "每日触碰次数"}
+	dailyConnections := &printdoc.Chart{Caption: "每日触碰次数"}
 	for i, n := range r.Days {
-		barChart.Bars = append(barChart.Bars, printdoc.Bar{
+		dailyConnections.Bars = append(dailyConnections.Bars, printdoc.Bar{
 			Label: from.AddDate(0, 0, i).Format("01-02"),
 			Value: int64(n),
 		})
@@ -69,7 +69,7 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 		},
 		{Heading: "二、诱捕结果"},
 		{Text: r.summary()},
-		{Chart: barChart},
+		{Chart: dailyConnections},
 	}
 	for _, table := range []*printdoc.Table{sources, methods} {
 		if len(table.Rows) > 0 {

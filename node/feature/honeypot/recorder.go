@@ -27,27 +27,27 @@ type recorder struct {
 	pending map[*session]bool
 }
 
-func (r *recorder) begin(v *session) { r.change(v, func() {}) }
+func (r *recorder) begin(se *session) { r.change(se, func() {}) }
 
-func (r *recorder) add(v *session, l emulator.Line) { r.change(v, func() { v.add(l) }) }
+func (r *recorder) add(se *session, l emulator.Line) { r.change(se, func() { se.add(l) }) }
 
-func (r *recorder) end(v *session) {
+func (r *recorder) end(se *session) {
 	r.ConnectionCount.Add(1)
-	r.change(v, func() { v.Ended = time.Now() })
+	r.change(se, func() { se.Ended = time.Now() })
 }
 
-func (r *recorder) change(v *session, change func()) {
+func (r *recorder) change(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	change()
 	if r.pending == nil {
 		r.pending = map[*session]bool{}
 	}
-	if len(r.pending) < pendingMax || v.counted || r.pending[v] {
-		r.pending[v] = true
-	} else if !v.Ended.IsZero() {
+	if len(r.pending) < pendingMax || se.counted || r.pending[se] {
+		r.pending[se] = true
+	} else if !se.Ended.IsZero() {
 		r.Shed.Add(1)
-		r.cfg.Raise(v.alert())
+		r.cfg.Raise(se.alert())
 	}
 }
 
@@ -79,23 +79,23 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	defer r.mu.Unlock()
 	connections = map[string]Connection{}
 	tallies = map[string]Source{}
-	for v := range r.pending {
-		key := dateOf(v.Began) + "/" + r.cfg.Node + "/" + v.Source // includes the node, so that each key has one writer
+	for se := range r.pending {
+		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source // includes the node, so that each key has one writer
 		tally, known := tallies[key]
 		if !known {
 			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
-		v.stored = v.stored || tally.Connections < transcriptsMax || v.Action.Rank() > tally.Action.Rank()
-		if v.stored {
-			connections[v.ID] = v.Connection
-		} else if !v.counted {
+		se.stored = se.stored || tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()
+		if se.stored {
+			connections[se.ID] = se.Connection
+		} else if !se.counted {
 			r.Shed.Add(1)
 		}
-		tally.merge(v.tally())
-		tallies[key], v.counted = tally, true
-		if v.alerted != v.Action {
-			alerts = append(alerts, v.alert())
-			v.alerted = v.Action
+		tally.merge(se.tally())
+		tallies[key], se.counted = tally, true
+		if se.alertedAction != se.Action {
+			alerts = append(alerts, se.alert())
+			se.alertedAction = se.Action
 		}
 	}
 	clear(r.pending)
@@ -146,18 +146,18 @@ type Source struct {
 	Logins      []string        `json:"logins,omitempty" doc:"some that it has tried"`
 }
 
-func (s *Source) merge(o Source) {
-	if s.Connections == 0 || o.First.Before(s.First) {
-		s.Address, s.First = o.Address, o.First
+func (s *Source) merge(other Source) {
+	if s.Connections == 0 || other.First.Before(s.First) {
+		s.Address, s.First = other.Address, other.First
 	}
-	if o.Last.After(s.Last) {
-		s.Last = o.Last
+	if other.Last.After(s.Last) {
+		s.Last = other.Last
 	}
-	if o.Action.Rank() > s.Action.Rank() || o.Action == s.Action && s.Summary == "" {
-		s.Action, s.Summary = o.Action, o.Summary
+	if other.Action.Rank() > s.Action.Rank() || other.Action == s.Action && s.Summary == "" {
+		s.Action, s.Summary = other.Action, other.Summary
 	}
-	s.Connections, s.Honeypots, s.Logins = s.Connections+o.Connections, mergeSamples(s.Honeypots, o.Honeypots),
-		mergeSamples(s.Logins, o.Logins)
+	s.Connections, s.Honeypots, s.Logins = s.Connections+other.Connections, mergeSamples(s.Honeypots, other.Honeypots),
+		mergeSamples(s.Logins, other.Logins)
 }
 
 func mergeSamples(a, b []string) []string {

@@ -68,26 +68,26 @@ func (svc *Service) Report(id string) (*Report, error) {
 func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 	honeypots, honeypotsErr := svc.Honeypots()
 	written, err = svc.Reports()
-	var reported time.Time
+	var reportedUntil time.Time
 	if len(written) > 0 {
-		reported = written[0].To
+		reportedUntil = written[0].To
 	}
 	r = &Report{Head: docstore.Head{ID: Current}}
 	first := time.Now()
-	for _, d := range honeypots {
-		if d.Off && d.Changed.Before(reported) {
+	for _, honeypot := range honeypots {
+		if honeypot.Off && honeypot.Changed.Before(reportedUntil) {
 			continue
 		}
 		r.Honeypots = append(r.Honeypots,
-			fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen)))
-		if d.Since.Before(first) {
-			first = d.Since
+			fmt.Sprintf("%s (%s, %s)", honeypot.ID, honeypot.Service, cmp.Or(honeypot.State.Address, honeypot.Listen)))
+		if honeypot.Since.Before(first) {
+			first = honeypot.Since
 		}
 	}
 	year, month, date := first.In(duty.Zone).Date()
 	r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone)
-	if r.From.Before(reported) {
-		r.From = reported
+	if r.From.Before(reportedUntil) {
+		r.From = reportedUntil
 	}
 	r.To = r.From.Add(reportDays * day)
 	return r, written, errors.Join(err, honeypotsErr)

@@ -33,8 +33,8 @@ func (svc *Service) Run(ctx context.Context) error {
 
 func (svc *Service) runUntilChanged(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
 	changed := svc.honeypots.Watch()
 	honeypots, err := svc.honeypots.All()
@@ -49,10 +49,10 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 		}
 	}
 	if len(honeypots) > 0 {
-		all.Go(func() { svc.writeReports(ctx) })
+		tasks.Go(func() { svc.writeReports(ctx) })
 	}
 	if len(local) > 0 {
-		all.Go(func() {
+		tasks.Go(func() {
 			for err := svc.runProcess(ctx, local); ctx.Err() == nil; err = svc.runProcess(ctx, local) {
 				for _, c := range local {
 					svc.publishState(c, State{Problem: err.Error()})
@@ -68,15 +68,15 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 }
 
 // publishState stores a honeypot's state for the site, if it has changed.
-func (svc *Service) publishState(c *storedHoneypot, s State) {
-	was, _, _ := svc.states.Get(svc.cfg.Site, c.ID) // on an error, treat the state as changed
-	s.For = was.For
-	if s == was && was.For.Equal(c.Changed) {
+func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
+	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
+	s.For = old.For
+	if s == old && old.For.Equal(honeypot.Changed) {
 		return
 	}
-	s.For = c.Changed
-	if err := svc.states.Put(c.ID, s); err != nil || s.Problem != "" {
-		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", c.ID, "trouble", s.Problem, "error", err)
+	s.For = honeypot.Changed
+	if err := svc.states.Put(honeypot.ID, s); err != nil || s.Problem != "" {
+		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", s.Problem, "error", err)
 	}
 }
 
@@ -84,7 +84,7 @@ func (svc *Service) publishState(c *storedHoneypot, s State) {
 type server struct {
 	*recorder
 	process *child.Process
-	all     task.Group
+	tasks   task.Group
 
 	mu      sync.Mutex
 	clients []netip.Addr
@@ -94,58 +94,58 @@ type server struct {
 func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c, err := child.Start(ctx, svc.cfg.Memory)
+	process, err := child.Start(ctx, svc.cfg.Memory)
 	if err != nil {
 		return err
 	}
-	p := &server{recorder: &recorder{Service: svc}, process: c, all: task.Group{Stop: cancel}}
+	srv := &server{recorder: &recorder{Service: svc}, process: process, tasks: task.Group{Stop: cancel}}
 	for _, honeypot := range honeypots {
-		p.all.Go(func() {
-			for err := p.listen(ctx, honeypot); ctx.Err() == nil; err = p.listen(ctx, honeypot) {
+		srv.tasks.Go(func() {
+			for err := srv.listen(ctx, honeypot); ctx.Err() == nil; err = srv.listen(ctx, honeypot) {
 				svc.publishState(honeypot, State{Problem: err.Error()})
 				task.Sleep(ctx, retryDelay)
 			}
 		})
 	}
-	p.all.Go(func() {
+	srv.tasks.Go(func() {
 		for task.Sleep(ctx, flushInterval) {
-			p.flush()
+			srv.flush()
 		}
 	})
-	err = c.Wait()
+	err = process.Wait()
 	cancel()
-	p.all.Wait()
-	p.flush()
+	srv.tasks.Wait()
+	srv.flush()
 	return fmt.Errorf("the honeypot process has ended (%w), and is started again", err)
 }
 
-func (s *server) listen(ctx context.Context, c *storedHoneypot) error {
+func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	at, _ := netip.ParseAddrPort(c.Listen) // validated by Set
+	at, _ := netip.ParseAddrPort(honeypot.Listen) // validated by Set
 	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 	if err != nil {
-		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, c.Node)
+		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, honeypot.Node)
 	}
 	defer func() { _ = listener.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
-	s.publishState(c, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
+	s.publishState(honeypot, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
 	for {
 		conn, err := listener.AcceptTCP()
 		if err != nil {
 			return err
 		}
-		switch v := newSession(c, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
-		case slices.ContainsFunc(c.Ignore, func(text string) bool {
-			return parseNetwork(text).Contains(v.from.Addr())
+		switch se := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
+		case slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
+			return parseNetwork(text).Contains(se.from.Addr())
 		}):
 			_ = conn.Close()
-		case s.admit(v.from.Addr()):
-			s.all.Go(func() { s.serveConn(ctx, conn, c, v) })
+		case s.admit(se.from.Addr()):
+			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
 		default:
 			s.Shed.Add(1)
-			s.end(v)
+			s.end(se)
 			_ = conn.Close()
 		}
 	}
@@ -179,19 +179,19 @@ func (s *server) release(from netip.Addr) {
 	s.clients = slices.Delete(s.clients, i, i+1)
 }
 
-func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, c *storedHoneypot, v *session) {
+func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *storedHoneypot, se *session) {
 	defer func() { _ = conn.Close() }()
-	defer s.release(v.from.Addr())
+	defer s.release(se.from.Addr())
 	ctx, cancel := context.WithTimeout(ctx, maxSessionDuration)
 	defer cancel()
 	idle := time.AfterFunc(idleTimeout, cancel)
 	defer idle.Stop()
-	s.begin(v)
-	defer s.end(v)
-	if err := s.process.Serve(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed},
+	s.begin(se)
+	defer s.end(se)
+	if err := s.process.Serve(ctx, conn, emulator.Role{Service: honeypot.Service, Host: honeypot.Host, Seed: honeypot.Seed},
 		func(l emulator.Line) {
 			idle.Reset(idleTimeout)
-			s.add(v, l)
+			s.add(se, l)
 		}); err != nil {
 		s.Shed.Add(1)
 	}

@@ -114,12 +114,12 @@ var (
 )
 
 func (h *Honeypot) check() error {
-	switch _, err := netip.ParseAddrPort(h.Listen); {
+	switch _, listenErr := netip.ParseAddrPort(h.Listen); {
 	case !honeypotNamePattern().MatchString(h.ID) || !hostNamePattern.MatchString(h.Host):
 		return docstore.Invalidf("honeypot and host names have up to 32 letters, digits and _.-")
 	case !slices.Contains(emulator.Services(), h.Service):
 		return docstore.Invalidf("the services are %s", strings.Join(emulator.Services(), ", "))
-	case err != nil:
+	case listenErr != nil:
 		return docstore.Invalidf("%q is not an address with a port, such as 10.0.0.99:22 or 0.0.0.0:6379", h.Listen)
 	}
 	for _, text := range h.Ignore {
@@ -139,31 +139,31 @@ func parseNetwork(text string) netip.Prefix {
 }
 
 // Set adds or updates a honeypot.
-func (svc *Service) Set(ctx context.Context, d Honeypot) error {
-	d.Node = cmp.Or(d.Node, svc.cfg.Node)
-	d.Host = cmp.Or(d.Host, "app-02")
-	d.State = State{}
-	d.Since = time.Now()
+func (svc *Service) Set(ctx context.Context, honeypot Honeypot) error {
+	honeypot.Node = cmp.Or(honeypot.Node, svc.cfg.Node)
+	honeypot.Host = cmp.Or(honeypot.Host, "app-02")
+	honeypot.State = State{}
+	honeypot.Since = time.Now()
 	all, err := svc.honeypots.All()
-	if err = errors.Join(err, d.check()); err != nil {
+	if err = errors.Join(err, honeypot.check()); err != nil {
 		return err
 	}
-	if _, member := svc.cfg.Nodes()[d.Node]; !member && !d.Off {
-		return docstore.Invalidf("the site has no node %q: choose one of %s", d.Node,
+	if _, member := svc.cfg.Nodes()[honeypot.Node]; !member && !honeypot.Off {
+		return docstore.Invalidf("the site has no node %q: choose one of %s", honeypot.Node,
 			strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
 	}
-	c := &storedHoneypot{d, []byte(rand.Text())}
-	auditText := "set " + d.Service + " at " + d.Listen
-	if old := all[d.ID]; old != nil {
-		c.Seed = old.Seed
+	stored := &storedHoneypot{honeypot, []byte(rand.Text())}
+	auditText := "set " + honeypot.Service + " at " + honeypot.Listen
+	if old := all[honeypot.ID]; old != nil {
+		stored.Seed = old.Seed
 		if !old.Off {
-			c.Since = old.Since
+			stored.Since = old.Since
 		}
 	}
-	if d.Off {
+	if honeypot.Off {
 		auditText = "switched off"
 	}
-	return svc.cfg.Docs.Commit(ctx, "decoy "+d.ID, auditText, svc.honeypots.Put(c))
+	return svc.cfg.Docs.Commit(ctx, "decoy "+honeypot.ID, auditText, svc.honeypots.Put(stored))
 }
 
 // Remove deletes a honeypot. Its recorded connections are kept.
@@ -184,22 +184,22 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 	list := []Honeypot{}
 	nodes := svc.cfg.Nodes()
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		d := all[name].Honeypot
+		honeypot := all[name].Honeypot
 		state, _, getErr := svc.states.Get(svc.cfg.Site, name)
-		if err = errors.Join(err, getErr); state.For.Equal(d.Changed) {
-			d.State = state
+		if err = errors.Join(err, getErr); state.For.Equal(honeypot.Changed) {
+			honeypot.State = state
 		}
-		switch alive, member := nodes[d.Node]; { // a dead node cannot update its last reported state
-		case alive || d.Off:
+		switch alive, member := nodes[honeypot.Node]; { // a dead node cannot update its last reported state
+		case alive || honeypot.Off:
 		case member:
-			d.State = State{For: d.Changed, Problem: "the node " + d.Node + " does not answer"}
+			honeypot.State = State{For: honeypot.Changed, Problem: "the node " + honeypot.Node + " does not answer"}
 		default:
-			d.State = State{
-				For:     d.Changed,
-				Problem: "the node " + d.Node + " has left the site: set the decoy out on another",
+			honeypot.State = State{
+				For:     honeypot.Changed,
+				Problem: "the node " + honeypot.Node + " has left the site: set the decoy out on another",
 			}
 		}
-		list = append(list, d)
+		list = append(list, honeypot)
 	}
 	return list, err
 }
