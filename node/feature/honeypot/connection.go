@@ -20,16 +20,19 @@ const Detector = "decoy"
 
 // Connection is the record of one connection to a honeypot.
 type Connection struct {
-	ID           string          `json:"id"`
-	Honeypot     string          `json:"decoy"`
-	Service      string          `json:"service"`
-	Source       string          `json:"source"`
-	Began        time.Time       `json:"began"`
-	Ended        time.Time       `json:"ended,omitzero"`
-	Action       emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge" doc:"the weightiest"`
-	Summary      string          `json:"gist,omitempty" doc:"how the first line of that weight begins"`
-	Lines        []emulator.Line `json:"lines,omitempty"`
-	OmittedLines int             `json:"more,omitempty" doc:"lines that found no room"`
+	ID       string    `json:"id"`
+	Honeypot string    `json:"decoy"`
+	Service  string    `json:"service"`
+	Source   string    `json:"source"`
+	Began    time.Time `json:"began"`
+	Ended    time.Time `json:"ended,omitzero"`
+	// Action is the most severe action in the transcript.
+	Action emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge" doc:"the weightiest"`
+	// Summary is the beginning of the first line with that action.
+	Summary string          `json:"gist,omitempty" doc:"how the first line of that weight begins"`
+	Lines   []emulator.Line `json:"lines,omitempty"`
+	// OmittedLines counts the lines that did not fit into the transcript.
+	OmittedLines int `json:"more,omitempty" doc:"lines that found no room"`
 }
 
 // session is a Connection that is still being recorded.
@@ -133,6 +136,7 @@ func (se *session) alert() *alert.Alert {
 
 // Filter selects connections.
 type Filter struct {
+	// Text is searched for in the source, honeypot, service, action and summary.
 	Text  string `query:"q" maxLength:"200" doc:"in source, decoy, service, deed or gist"`
 	Limit int    `query:"limit" minimum:"0" maximum:"10000" doc:"default 100"`
 }

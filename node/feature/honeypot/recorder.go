@@ -14,7 +14,8 @@ import (
 const (
 	flushInterval = 500 * time.Millisecond
 	pendingMax    = 2000
-	// per source and day, except for more severe actions, so that a flood cannot evict other sources
+	// transcriptsMax limits the transcripts that are stored per source and day, so that a flood cannot evict other
+	// sources. A connection with a more severe action than the source's earlier ones is stored anyway.
 	transcriptsMax = 100
 )
 
@@ -36,6 +37,8 @@ func (r *recorder) end(se *session) {
 	r.change(se, func() { se.Ended = time.Now() })
 }
 
+// change updates a session under the lock, and marks it for the next flush. If too many sessions are pending, a new one
+// is not stored; it only raises its alert when it ends.
 func (r *recorder) change(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -74,6 +77,7 @@ func (r *recorder) flush() {
 	}
 }
 
+// takePending empties the pending set. It returns the transcripts and tallies to store, and the alerts to raise.
 func (r *recorder) takePending() (connections map[string]Connection, tallies map[string]Source, alerts []*alert.Alert) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -102,6 +106,8 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	return connections, tallies, alerts
 }
 
+// tally returns the session's contribution to the tally of its source. The connection itself is counted only the first
+// time.
 func (se *session) tally() Source {
 	s := Source{
 		Address:   se.Source,
@@ -134,8 +140,9 @@ func (r *recorder) evictOldest() error {
 
 // Source is the tally of one source address's activity.
 type Source struct {
-	Address     string          `json:"address"`
-	Asset       string          `json:"asset,omitempty"`
+	Address string `json:"address"`
+	Asset   string `json:"asset,omitempty"`
+	// Inside is set if the address belongs to the site, so its host may be compromised.
 	Inside      bool            `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
 	Connections int             `json:"touches"`
 	First       time.Time       `json:"first"`
@@ -160,6 +167,7 @@ func (s *Source) merge(other Source) {
 		mergeSamples(s.Logins, other.Logins)
 }
 
+// mergeSamples returns the first five distinct values of a and b, in sorted order.
 func mergeSamples(a, b []string) []string {
 	const limit = 5
 	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))

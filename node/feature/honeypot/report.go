@@ -27,14 +27,16 @@ const Current = "current"
 // Report summarizes the honeypot connections of seven days. Its ID is the date of its first day.
 type Report struct {
 	docstore.Head
-	From        time.Time `json:"from"`
-	To          time.Time `json:"to" doc:"the end of the seventh day"`
-	Honeypots   []string  `json:"decoys,omitempty"`
-	Days        []int     `json:"days" doc:"touches of each"`
-	Connections int       `json:"touches"`
-	Addresses   int       `json:"addresses"`
-	Inside      int       `json:"inside" doc:"addresses that are the site's own"`
-	Sources     []Source  `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
+	From      time.Time `json:"from"`
+	To        time.Time `json:"to" doc:"the end of the seventh day"`
+	Honeypots []string  `json:"decoys,omitempty"`
+	// Days holds the number of connections on each of the seven days.
+	Days        []int `json:"days" doc:"touches of each"`
+	Connections int   `json:"touches"`
+	Addresses   int   `json:"addresses"`
+	Inside      int   `json:"inside" doc:"addresses that are the site's own"`
+	// Sources lists the site's own addresses first. Each group is sorted by most severe action.
+	Sources []Source `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
 }
 
 func dateOf(t time.Time) string { return t.In(duty.Zone).Format(time.DateOnly) }
@@ -137,7 +139,7 @@ func (svc *Service) writeReports(ctx context.Context) {
 
 func (svc *Service) writeReport(ctx context.Context) error {
 	r, written, err := svc.nextReport()
-	// the period's last connection may still be open
+	// Wait until the last connection of the period must have ended.
 	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration {
 		return err
 	}

@@ -70,6 +70,7 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 // publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
+	// Compare the For times with Equal, and all other fields with ==.
 	s.For = old.For
 	if s == old && old.For.Equal(honeypot.Changed) {
 		return
@@ -145,6 +146,7 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
 		default:
 			s.Shed.Add(1)
+			// The connection is over the limit, so record it without serving it.
 			s.end(se)
 			_ = conn.Close()
 		}
@@ -156,6 +158,7 @@ func addrPortOf(a net.Addr) netip.AddrPort {
 	return netip.AddrPortFrom(end.Addr().Unmap().WithZone(""), end.Port())
 }
 
+// admit reserves a connection slot for a client. It reports false if the node or that address has reached its limit.
 func (s *server) admit(from netip.Addr) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

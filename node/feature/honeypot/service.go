@@ -82,14 +82,15 @@ func New(cfg Config) *Service {
 // Honeypot is the configuration of one emulated service. Its ID is its name.
 type Honeypot struct {
 	docstore.Head
-	Service string    `json:"service" enum:"ssh,web,smb,redis,mysql"`
-	Listen  string    `json:"listen" maxLength:"64" doc:"an address of the node with a port, such as 10.0.0.99:22"`
-	Node    string    `json:"node,omitempty" maxLength:"64" doc:"default: the one that is asked"`
-	Host    string    `json:"host,omitempty" maxLength:"32" doc:"the name that it gives itself"`
-	Ignore  []string  `json:"ignore,omitempty" maxItems:"100" doc:"addresses and networks that are hung up on without an alert: one's own scanners"`
-	Off     bool      `json:"off,omitempty"`
-	Since   time.Time `json:"since,omitzero" readOnly:"true" doc:"when it was switched on"`
-	State   State     `json:"state,omitzero" readOnly:"true" doc:"absent until its node has answered"`
+	Service string `json:"service" enum:"ssh,web,smb,redis,mysql"`
+	Listen  string `json:"listen" maxLength:"64" doc:"an address of the node with a port, such as 10.0.0.99:22"`
+	// Node defaults to the node that receives the request.
+	Node   string    `json:"node,omitempty" maxLength:"64" doc:"default: the one that is asked"`
+	Host   string    `json:"host,omitempty" maxLength:"32" doc:"the name that it gives itself"`
+	Ignore []string  `json:"ignore,omitempty" maxItems:"100" doc:"addresses and networks that are hung up on without an alert: one's own scanners"`
+	Off    bool      `json:"off,omitempty"`
+	Since  time.Time `json:"since,omitzero" readOnly:"true" doc:"when it was switched on"`
+	State  State     `json:"state,omitzero" readOnly:"true" doc:"absent until its node has answered"`
 }
 
 type storedHoneypot struct {
@@ -99,14 +100,16 @@ type storedHoneypot struct {
 
 // State is the status of a honeypot, as last reported by its node.
 type State struct {
-	For        time.Time `json:"for" doc:"the change of the decoy that it answers"`
-	Address    string    `json:"address,omitempty" doc:"where it listens"`
-	Namespaces bool      `json:"namespaces,omitempty" doc:"its process has them, besides the filter of system calls"`
-	Problem    string    `json:"trouble,omitempty"`
+	// For is the Changed time of the configuration that this state refers to.
+	For     time.Time `json:"for" doc:"the change of the decoy that it answers"`
+	Address string    `json:"address,omitempty" doc:"where it listens"`
+	// Namespaces is set if the process is confined by namespaces in addition to seccomp.
+	Namespaces bool   `json:"namespaces,omitempty" doc:"its process has them, besides the filter of system calls"`
+	Problem    string `json:"trouble,omitempty"`
 }
 
 var (
-	// compiled lazily: it takes a megabyte, which the host agent must not spend
+	// honeypotNamePattern is compiled lazily, because it takes a megabyte that the host agent must not spend.
 	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`)
 	})
