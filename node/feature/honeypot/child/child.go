@@ -46,16 +46,16 @@ func serve() error {
 		return err
 	}
 	message := make([]byte, roleBytesMax)
-	rights := make([]byte, unix.CmsgSpace(2*4))
+	oob := make([]byte, unix.CmsgSpace(2*4))
 	for {
-		n, m, _, _, err := unix.Recvmsg(unix.Stdin, message, rights, 0)
+		n, oobLen, _, _, err := unix.Recvmsg(unix.Stdin, message, oob, 0)
 		if errors.Is(err, unix.EINTR) {
 			continue
 		} else if err != nil {
 			return err
 		}
 		var role emulator.Role
-		attached, err := unix.ParseSocketControlMessage(rights[:m])
+		attached, err := unix.ParseSocketControlMessage(oob[:oobLen])
 		if err != nil || len(attached) != 1 || json.Unmarshal(message[:n], &role) != nil {
 			return errors.New("the node has stopped passing connections")
 		}
