@@ -32,7 +32,8 @@ func verifyConfinement() error {
 	root, errOpen := unix.Open("/", unix.O_RDONLY, 0)
 	_ = unix.Close(socket)
 	_ = unix.Close(root)
-	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host.
+	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host. EBADF
+	// shows that connect reached the kernel, and so is not blocked.
 	if errConnect := unix.Connect(-1,
 		&unix.SockaddrInet4{}); errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
 		return errors.New("it can still open files or connections")
@@ -46,6 +47,7 @@ func serve() error {
 		return err
 	}
 	message := make([]byte, roleBytesMax)
+	// Each message carries two file descriptors: the client's socket, and a socket for reporting the transcript.
 	oob := make([]byte, unix.CmsgSpace(2*4))
 	for {
 		n, oobLen, _, _, err := unix.Recvmsg(unix.Stdin, message, oob, 0)
