@@ -89,8 +89,8 @@ type session struct {
 // Serve emulates role on conn. It returns when the client disconnects, sends too much, or uses a different protocol. It
 // never calls emit concurrently.
 func Serve(conn net.Conn, role Role, emit func(Line)) {
-	v := &session{Conn: conn, Role: role, emit: emit}
-	v.in = bufio.NewReader(v)
+	s := &session{Conn: conn, Role: role, emit: emit}
+	s.in = bufio.NewReader(s)
 	if serve := map[string]func(*session){
 		"ssh":   serveSSH,
 		"web":   serveWeb,
@@ -98,12 +98,12 @@ func Serve(conn net.Conn, role Role, emit func(Line)) {
 		"redis": serveRedis,
 		"mysql": serveMySQL,
 	}[role.Service]; serve != nil {
-		serve(v)
+		serve(s)
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if !v.emitted && len(v.firstBytes) > 0 {
-		emit(Line{Action: Connect, Text: fmt.Sprintf("%q", withoutSecrets(string(v.firstBytes)))}.Clean())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.emitted && len(s.firstBytes) > 0 {
+		emit(Line{Action: Connect, Text: fmt.Sprintf("%q", withoutSecrets(string(s.firstBytes)))}.Clean())
 	}
 }
 

@@ -26,8 +26,8 @@ type mysql struct {
 	sequence byte
 }
 
-func serveMySQL(v *session) {
-	m, salt := &mysql{session: v}, rand.Text()
+func serveMySQL(s *session) {
+	m, salt := &mysql{session: s}, rand.Text()
 	// The greeting has protocol version 10, a connection ID, the capabilities of 4.1 without TLS and compression, utf8,
 	// and a salt in two parts.
 	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] +
@@ -38,7 +38,7 @@ func serveMySQL(v *session) {
 		return
 	}
 	user, _, _ := bytes.Cut(login[mysqlUserOffset:], []byte{0})
-	v.record(Login, string(user), "accepted")
+	s.record(Login, string(user), "accepted")
 	m.send(mysqlOK)
 	for p := m.receive(); len(p) > 0 && p[0] != mysqlQuit; p = m.receive() {
 		switch text := string(p[1:]); p[0] {
@@ -49,7 +49,7 @@ func serveMySQL(v *session) {
 		case mysqlPing:
 			m.send(mysqlOK)
 		default:
-			v.record(Command, text, "Unknown command")
+			s.record(Command, text, "Unknown command")
 			m.send("\xff\x17\x04#08S01Unknown command")
 		}
 	}
@@ -86,15 +86,15 @@ func (m *mysql) query(text string) {
 		m.send(mysqlOK)
 		return
 	}
-	short := func(s string) string { return string([]byte{byte(len(s))}) + s }
+	lengthPrefixed := func(s string) string { return string([]byte{byte(len(s))}) + s }
 	// one VARCHAR
 	packets := []string{
 		"\x01",
-		short("def") + "\x00\x00\x00" + short(column) + "\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
+		lengthPrefixed("def") + "\x00\x00\x00" + lengthPrefixed(column) + "\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
 		mysqlEOF,
 	}
 	for _, row := range rows {
-		packets = append(packets, short(row))
+		packets = append(packets, lengthPrefixed(row))
 	}
 	m.send(append(packets, mysqlEOF)...)
 }

@@ -12,12 +12,12 @@ const redisInfo = "# Server\r\nredis_version:5.0.7\r\nredis_mode:standalone\r\no
 // redis holds the keys and settings of one session, because attack tools read back the values that they set.
 type redis struct{ keys, settings map[string]string }
 
-func serveRedis(v *session) {
+func serveRedis(s *session) {
 	r := redis{
 		map[string]string{"app:version": "3.2.1"},
 		map[string]string{"dir": "/var/lib/redis", "dbfilename": "dump.rdb"},
 	}
-	for words := v.readRedisCommand(); words != nil; words = v.readRedisCommand() {
+	for words := s.readRedisCommand(); words != nil; words = s.readRedisCommand() {
 		if len(words) == 0 {
 			continue
 		}
@@ -26,8 +26,8 @@ func serveRedis(v *session) {
 		for i := 1; i < len(words) && (name == "auth" || name == "hello"); i++ {
 			words[i] = maskPassword(words[i])
 		}
-		v.record(action, strings.Join(words, " "), answer)
-		v.respond([]byte(answer + "\r\n"))
+		s.record(action, strings.Join(words, " "), answer)
+		s.respond([]byte(answer + "\r\n"))
 		if name == "quit" || name == "host:" { // like Redis, close the connection on an HTTP request
 			return
 		}

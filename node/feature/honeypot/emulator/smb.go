@@ -31,12 +31,12 @@ var le = binary.LittleEndian
 
 // serveSMB emulates an SMB 2.0.2 server that accepts every login as a guest and denies every share. By then it has
 // recorded the account, the machine and the requested share.
-func serveSMB(v *session) {
-	for head := v.readN(4); head != nil; head = v.readN(4) {
-		request := v.readN(int(binary.BigEndian.Uint32(head)))
+func serveSMB(s *session) {
+	for head := s.readN(4); head != nil; head = s.readN(4) {
+		request := s.readN(int(binary.BigEndian.Uint32(head)))
 		if bytes.HasPrefix(request, []byte("\xffSMB")) {
 			if !bytes.Contains(request, []byte("SMB 2.")) {
-				v.record(Connect, "negotiate SMB1 alone", "closed")
+				s.record(Connect, "negotiate SMB1 alone", "closed")
 				return
 			}
 			// answer the SMB1 request as SMB2 message 0
@@ -45,7 +45,7 @@ func serveSMB(v *session) {
 		if len(request) < smbHeader || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
 			return
 		}
-		status, body := v.smbAnswer(request)
+		status, body := s.smbAnswer(request)
 		header := request[:smbHeader]
 		le.PutUint32(header[8:], status)
 		le.PutUint16(header[14:], 1) // grant one credit
@@ -54,7 +54,7 @@ func serveSMB(v *session) {
 		if le.Uint16(header[12:]) != smbNegotiate {
 			le.PutUint64(header[40:], 0x4000000005) // session ID
 		}
-		v.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
+		s.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
 	}
 }
 
@@ -78,16 +78,16 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 }
 
 func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
-	const bareAt, guest, accepted, incomplete = smbHeader + 24, 1, 0, 1
-	at := bytes.Index(request, []byte(ntlmSignature))
-	if at < 0 {
+	const unwrappedOffset, guest, accepted, incomplete = smbHeader + 24, 1, 0, 1
+	ntlmOffset := bytes.Index(request, []byte(ntlmSignature))
+	if ntlmOffset < 0 {
 		s.record(Login, "Kerberos or another mechanism", "denied")
 		return statusLogonFailure, []byte(smbError)
 	}
 	var flags uint16
 	var token, wrapped []byte
 	// the hashes are not recorded, because they could be cracked
-	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
+	if message := request[ntlmOffset:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
 		flags = guest
 		wrapped = der(0xa0, der(0x0a, []byte{accepted}))
@@ -97,7 +97,7 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
 			der(0xa2, der(0x04, token)))
 	}
-	if at != bareAt {
+	if ntlmOffset != unwrappedOffset {
 		token = der(0xa1, der(0x30, wrapped))
 	}
 	return status, pack([]uint16{9, flags, smbHeader + 8, uint16(len(token))}, token)

@@ -19,8 +19,8 @@ const sshChannelsMax = 32
 
 var errDenied = errors.New("denied")
 
-func serveSSH(v *session) {
-	seed := sha256.Sum256(v.Seed)
+func serveSSH(s *session) {
+	seed := sha256.Sum256(s.Seed)
 	key, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(seed[:]))
 	if err != nil {
 		return
@@ -28,9 +28,9 @@ func serveSSH(v *session) {
 	tries := 0
 	config := &ssh.ServerConfig{
 		ServerVersion:       "SSH-2.0-OpenSSH_7.4",
-		PreAuthConnCallback: func(c ssh.ServerPreAuthConn) { v.record(Connect, string(c.ClientVersion()), "") },
+		PreAuthConnCallback: func(c ssh.ServerPreAuthConn) { s.record(Connect, string(c.ClientVersion()), "") },
 		PublicKeyCallback: func(c ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {
-			v.record(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
+			s.record(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
 			return nil, errDenied
 		},
 		// Accepting any password on the first try would reveal the honeypot.
@@ -38,24 +38,24 @@ func serveSSH(v *session) {
 			login := c.User() + " / " + maskPassword(string(password))
 			tries++
 			if tries < 3 && !commonPassword.Match(password) {
-				v.record(Login, login, "denied")
+				s.record(Login, login, "denied")
 				return nil, errDenied
 			}
-			v.record(Login, login, "accepted")
+			s.record(Login, login, "accepted")
 			return &ssh.Permissions{}, nil
 		},
 	}
 	config.AddHostKey(key)
-	conn, channels, requests, err := ssh.NewServerConn(v, config)
+	conn, channels, requests, err := ssh.NewServerConn(s, config)
 	if err != nil {
 		return
 	}
-	all := task.Group{Stop: func() { _ = conn.Close() }}
-	defer all.Wait()
-	all.Go(func() {
+	tasks := task.Group{Stop: func() { _ = conn.Close() }}
+	defer tasks.Wait()
+	tasks.Go(func() {
 		for r := range requests {
 			if r.Type == "tcpip-forward" {
-				v.record(Bridge, "listen on "+endpoint(r.Payload), "refused")
+				s.record(Bridge, "listen on "+endpoint(r.Payload), "refused")
 			}
 			_ = r.Reply(false, nil)
 		}
@@ -63,13 +63,13 @@ func serveSSH(v *session) {
 	sessions := 0
 	for c := range channels {
 		if c.ChannelType() == "direct-tcpip" {
-			v.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
+			s.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
 		}
 		sessions++
 		if c.ChannelType() != "session" || sessions > sshChannelsMax {
 			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
 		} else if channel, requests, err := c.Accept(); err == nil {
-			all.Go(func() { (&shell{session: v, user: printable(conn.User(), 32)}).serve(&all, channel, requests) })
+			tasks.Go(func() { (&shell{session: s, user: printable(conn.User(), 32)}).serve(&tasks, channel, requests) })
 		}
 	}
 }
@@ -84,7 +84,7 @@ func endpoint(payload []byte) string {
 	return net.JoinHostPort(to.Host, fmt.Sprint(to.Port))
 }
 
-func (s *shell) serve(all *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
+func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
 	terminal := false
 	for r := range requests {
 		var argument struct{ Text string }
@@ -96,7 +96,7 @@ func (s *shell) serve(all *task.Group, channel ssh.Channel, requests <-chan *ssh
 		case "subsystem":
 			s.record(Command, "subsystem "+argument.Text, "refused")
 		case "exec", "shell":
-			all.Go(func() { ssh.DiscardRequests(requests) })
+			tasks.Go(func() { ssh.DiscardRequests(requests) })
 			if r.Type == "exec" {
 				_, _ = io.WriteString(channel, s.run(argument.Text))
 			} else {

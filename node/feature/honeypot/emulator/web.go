@@ -18,32 +18,32 @@ const loginPage = `<!doctype html><html lang="zh-CN"><meta charset="utf-8"><titl
 
 var webExploit = regexp.MustCompile(`(?i)\.\.[/\\;]|\$\{|%\{|<\?php|<script|<!entity|union\s+(all\s+)?select|'\s*(or|and)\s|(eval|exec|system|sleep)\(|/etc/passwd|"@type"|invokefunction`)
 
-func serveWeb(v *session) {
+func serveWeb(s *session) {
 	for {
-		r, err := http.ReadRequest(v.in)
+		r, err := http.ReadRequest(s.in)
 		if err != nil {
 			return
 		}
 		body, err := io.ReadAll(r.Body)
-		action, status, page := route(r, html.EscapeString(v.Host))
+		action, status, page := route(r, html.EscapeString(s.Host))
 		text := requestText(r, string(body))
 		if plain, _ := url.QueryUnescape(text); action != Bridge && webExploit.MatchString(text+plain) {
 			action = Exploit
 		}
 		answer := fmt.Sprint(status, " ", http.StatusText(status))
 		if user, password, ok := credentials(r, string(body)); ok {
-			v.record(Login, user+" / "+maskPassword(password), "denied")
+			s.record(Login, user+" / "+maskPassword(password), "denied")
 		}
-		v.record(action, withoutSecrets(text), answer)
+		s.record(action, withoutSecrets(text), answer)
 		if page == "" {
 			page = "<html><head><title>" + answer + "</title></head><body><center><h1>" + answer +
 				"</h1></center><hr><center>nginx</center></body></html>\n"
 		}
-		v.respond(fmt.Appendf(nil,
+		s.respond(fmt.Appendf(nil,
 			"HTTP/1.1 %s\r\nServer: nginx\r\nDate: %s\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n",
 			answer, time.Now().UTC().Format(http.TimeFormat), len(page)))
 		if r.Method != http.MethodHead {
-			v.respond([]byte(page))
+			s.respond([]byte(page))
 		}
 		if err != nil || r.Close {
 			return
@@ -52,12 +52,12 @@ func serveWeb(v *session) {
 }
 
 func route(r *http.Request, host string) (action Action, status int, page string) {
-	switch front := r.URL.Path == "/" || r.URL.Path == "/login"; {
+	switch isLoginPage := r.URL.Path == "/" || r.URL.Path == "/login"; {
 	case r.Method == http.MethodConnect || r.URL.IsAbs():
 		return Bridge, http.StatusBadRequest, ""
-	case front && r.Method == http.MethodPost:
+	case isLoginPage && r.Method == http.MethodPost:
 		return Connect, http.StatusOK, fmt.Sprintf(loginPage, host, "用户名或密码错误")
-	case front:
+	case isLoginPage:
 		return Connect, http.StatusOK, fmt.Sprintf(loginPage, host, "")
 	case r.URL.Path == "/favicon.ico":
 		return Connect, http.StatusNotFound, ""
