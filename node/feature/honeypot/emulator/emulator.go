@@ -102,6 +102,7 @@ func Serve(conn net.Conn, role Role, emit func(Line)) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// The client did not speak the protocol, so record its first bytes instead.
 	if !s.emitted && len(s.firstBytes) > 0 {
 		emit(Line{Action: Connect, Text: fmt.Sprintf("%q", withoutSecrets(string(s.firstBytes)))}.Clean())
 	}

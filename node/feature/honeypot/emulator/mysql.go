@@ -56,6 +56,7 @@ func serveMySQL(s *session) {
 }
 
 func (m *mysql) receive() []byte {
+	// A packet begins with a 3-byte length and a 1-byte sequence number.
 	head := m.readN(4)
 	if head == nil {
 		return nil
@@ -87,7 +88,7 @@ func (m *mysql) query(text string) {
 		return
 	}
 	lengthPrefixed := func(s string) string { return string([]byte{byte(len(s))}) + s }
-	// one VARCHAR
+	// The result set is the column count (1), the definition of one VARCHAR column, EOF, the rows, and EOF.
 	packets := []string{
 		"\x01",
 		lengthPrefixed("def") + "\x00\x00\x00" + lengthPrefixed(column) + "\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
@@ -101,6 +102,7 @@ func (m *mysql) query(text string) {
 
 // result returns a canned result with one column. The column is "" for a statement without a result set.
 func (m *mysql) result(query string) (column string, rows []string) {
+	// Each entry is a substring to look for, the column name, and then the rows. The first match wins.
 	for _, known := range [][]string{
 		{"version_comment", "@@version_comment", "MySQL Community Server (GPL)"},
 		{"version", "version()", mysqlVersion},

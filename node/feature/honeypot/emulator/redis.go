@@ -22,6 +22,7 @@ func serveRedis(s *session) {
 			continue
 		}
 		name := strings.ToLower(words[0])
+		// Pad the arguments, so that answer can index the first three.
 		action, answer := r.answer(name, append(words[1:len(words):len(words)], "", "", ""))
 		for i := 1; i < len(words) && (name == "auth" || name == "hello"); i++ {
 			words[i] = maskPassword(words[i])

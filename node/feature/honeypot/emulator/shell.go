@@ -20,6 +20,8 @@ var (
 	persistencePattern = regexp.MustCompile(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|chpasswd|chmod \S*[x7]|history -c|base64 -d`)
 )
 
+// run records a command line and returns its fake output. It answers only the first command of each pipeline, and
+// prints nothing for a command that redirects its output.
 func (s *shell) run(line string) string {
 	const commandsMax = 50
 	var out strings.Builder
@@ -49,6 +51,7 @@ func (s *shell) answer(program, arguments string) string {
 	switch program {
 	case "exit", "logout":
 		s.exited = true
+	// These commands succeed without output.
 	case "cd", "export", "unset", "mkdir", "rm", "cp", "mv", "touch", "chmod", "chattr", "kill", "history", "crontab",
 		"useradd", "sh", "bash":
 	case "whoami":

@@ -46,6 +46,7 @@ func serveSMB(s *session) {
 			return
 		}
 		status, body := s.smbAnswer(request)
+		// Reuse the request's header for the response. It has the status at offset 8 and the command at offset 12.
 		header := request[:smbHeader]
 		le.PutUint32(header[8:], status)
 		le.PutUint16(header[14:], 1) // grant one credit
@@ -64,7 +65,9 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 		s.record(Connect, "negotiate SMB2", "2.0.2")
 		const maySign, dialect, since1601 = 1, 0x0202, 11644473600
 		guid := sha256.Sum256([]byte(s.Host))
+		// The SPNEGO token offers NTLM as the only mechanism.
 		offer := der(0x60, []byte(oidSPNEGO), der(0xa0, der(0x30, der(0xa0, der(0x30, []byte(oidNTLM))))))
+		// The fields are those of the NEGOTIATE response in [MS-SMB2] 2.2.4.
 		return 0, pack([]uint16{65, maySign, dialect, 0}, guid[:16], []uint32{
 			0, messageBytesMax, messageBytesMax, messageBytesMax,
 		},
@@ -77,6 +80,8 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 	return statusDenied, []byte(smbError)
 }
 
+// smbLogin answers a SESSION_SETUP request. It responds to the first NTLM message with a challenge, and accepts the
+// AUTHENTICATE message (type 3) as a guest login.
 func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	const unwrappedOffset, guest, accepted, incomplete = smbHeader + 24, 1, 0, 1
 	ntlmOffset := bytes.Index(request, []byte(ntlmSignature))
@@ -86,7 +91,8 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	}
 	var flags uint16
 	var token, wrapped []byte
-	// the hashes are not recorded, because they could be cracked
+	// Record the domain, user and workstation, at offsets 28, 36 and 44. The hashes are not recorded, because they
+	// could be cracked.
 	if message := request[ntlmOffset:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
 		flags = guest
@@ -97,12 +103,14 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
 			der(0xa2, der(0x04, token)))
 	}
+	// The client wrapped its NTLM message in SPNEGO, so wrap the response too.
 	if ntlmOffset != unwrappedOffset {
 		token = der(0xa1, der(0x30, wrapped))
 	}
 	return status, pack([]uint16{9, flags, smbHeader + 8, uint16(len(token))}, token)
 }
 
+// ntlmChallenge returns an NTLM CHALLENGE_MESSAGE ([MS-NLMP] 2.2.1.2) that gives host as every name.
 func ntlmChallenge(host string) []byte {
 	const fixed, negotiateFlags, windows2008R2 = 56, 0xe28a8215, "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
 	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
@@ -134,6 +142,7 @@ func decodeUTF16(wide []byte) string {
 	return string(utf16.Decode(units))
 }
 
+// pack concatenates the little-endian encodings of fields.
 func pack(fields ...any) (b []byte) {
 	for _, field := range fields {
 		b, _ = binary.Append(b, le, field) // all have a fixed size
@@ -141,6 +150,7 @@ func pack(fields ...any) (b []byte) {
 	return b
 }
 
+// der returns a DER element with the given tag and content.
 func der(tag byte, content ...[]byte) []byte {
 	b, _ := asn1.Marshal(slices.Concat(content...)) // marshalling a byte slice cannot fail
 	b[0] = tag
