@@ -29,65 +29,65 @@ func honeypotSetCommand() command.Command {
 			}
 			f.Bool("off", false, "close its port")
 			return func(ctx context.Context, c *api.Client) error {
-				d, err := findHoneypot(ctx, c, f.Args[0])
+				hp, err := findHoneypot(ctx, c, f.Args[0])
 				if err != nil {
 					return err
 				}
 				command.ApplyGivenFlags(f, map[string]any{
-					"service": &d.Service,
-					"listen":  &d.Listen,
-					"on":      &d.Node,
-					"host":    &d.Host,
-					"ignore":  &d.Ignore,
-					"off":     &d.Off,
+					"service": &hp.Service,
+					"listen":  &hp.Listen,
+					"on":      &hp.Node,
+					"host":    &hp.Host,
+					"ignore":  &hp.Ignore,
+					"off":     &hp.Off,
 				})
-				d.ID = f.Args[0]
-				d.State = (honeypot.State{})
-				if d.Service == "" || d.Listen == "" {
+				hp.ID = f.Args[0]
+				hp.State = (honeypot.State{})
+				if hp.Service == "" || hp.Listen == "" {
 					return command.Usagef("a new honeypot requires --service and --listen")
 				}
-				err = SetHoneypot(ctx, c, d)
-				for end := time.Now().Add(30 * time.Second); err == nil && !d.Off && d.State.For.IsZero() &&
+				err = SetHoneypot(ctx, c, hp)
+				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.For.IsZero() &&
 					time.Now().Before(end); {
 					<-time.After(100 * time.Millisecond)
-					d, err = findHoneypot(ctx, c, f.Args[0])
+					hp, err = findHoneypot(ctx, c, f.Args[0])
 				}
-				if err == nil && !d.Off && d.State.Address == "" {
-					err = fmt.Errorf("%s is set, but %s", d.ID, describeState(f, d))
+				if err == nil && !hp.Off && hp.State.Address == "" {
+					err = fmt.Errorf("%s is set, but %s", hp.ID, describeState(f, hp))
 				}
-				return command.Present(f, d, err, func(d honeypot.Honeypot) string {
-					return d.ID + " " + describeState(f, d) + "\n"
+				return command.Present(f, hp, err, func(hp honeypot.Honeypot) string {
+					return hp.ID + " " + describeState(f, hp) + "\n"
 				})
 			}
 		})
 }
 
-func findHoneypot(ctx context.Context, c *api.Client, name string) (d honeypot.Honeypot, err error) {
+func findHoneypot(ctx context.Context, c *api.Client, name string) (hp honeypot.Honeypot, err error) {
 	all, err := Honeypots(ctx, c)
-	if i := slices.IndexFunc(all, func(d honeypot.Honeypot) bool { return d.ID == name }); i >= 0 {
-		d = all[i]
+	if i := slices.IndexFunc(all, func(hp honeypot.Honeypot) bool { return hp.ID == name }); i >= 0 {
+		hp = all[i]
 	}
-	return d, err
+	return hp, err
 }
 
-func describeState(f *command.Flags, d honeypot.Honeypot) string {
-	switch s := d.State; {
-	case d.Off:
+func describeState(f *command.Flags, hp honeypot.Honeypot) string {
+	switch s := hp.State; {
+	case hp.Off:
 		return f.T("is off")
 	case s.Address == "":
 		return f.Sprintf("does not listen: %s",
-			cmp.Or(f.Env.Message(s.Problem), f.Sprintf("no word from the node %s", d.Node)))
+			cmp.Or(f.Env.Message(s.Problem), f.Sprintf("no word from the node %s", hp.Node)))
 	case s.Namespaces:
 		return f.Sprintf("listens at %s, confined by namespaces and seccomp", s.Address)
 	}
-	return f.Sprintf("listens at %s, confined by seccomp", d.State.Address)
+	return f.Sprintf("listens at %s, confined by seccomp", hp.State.Address)
 }
 
 // honeypotNames returns the honeypots' names for shell completion.
 func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []string, err error) {
 	all, err := Honeypots(ctx, c)
-	for _, d := range all {
-		names = append(names, d.ID)
+	for _, hp := range all {
+		names = append(names, hp.ID)
 	}
 	return names, err
 }
@@ -103,7 +103,7 @@ func honeypotListCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"},
-					func(d honeypot.Honeypot) []any { return []any{d.ID, d.Service, d.Node, describeState(f, d)} })
+					func(hp honeypot.Honeypot) []any { return []any{hp.ID, hp.Service, hp.Node, describeState(f, hp)} })
 			}
 		})
 }
@@ -137,9 +137,9 @@ func honeypotConnectionsCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"},
-					func(t honeypot.Connection) []any {
+					func(conn honeypot.Connection) []any {
 						return []any{
-							t.ID, command.FormatTime(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary,
+							conn.ID, command.FormatTime(conn.Began), conn.Source, conn.Honeypot, command.Word(conn.Action), conn.Summary,
 						}
 					})
 			}
@@ -152,14 +152,14 @@ func honeypotShowCommand() command.Command {
 
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				t, err := HoneypotConnection(ctx, c, f.Args[0])
-				return command.Present(f, t, err, func(t honeypot.Connection) string {
-					s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.FormatTime(t.Began))
-					for _, l := range t.Lines {
+				conn, err := HoneypotConnection(ctx, c, f.Args[0])
+				return command.Present(f, conn, err, func(conn honeypot.Connection) string {
+					s := f.Sprintf("%s at %s (%s), %s\n", conn.Source, conn.Honeypot, conn.Service, command.FormatTime(conn.Began))
+					for _, l := range conn.Lines {
 						s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
 					}
-					if t.OmittedLines > 0 {
-						s += f.Sprintf("and %d lines that were not kept\n", t.OmittedLines)
+					if conn.OmittedLines > 0 {
+						s += f.Sprintf("and %d lines that were not kept\n", conn.OmittedLines)
 					}
 					return s
 				})

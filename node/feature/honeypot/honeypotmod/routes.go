@@ -24,7 +24,7 @@ const (
 
 func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesPort) {
 	const tag = "decoys"
-	type printing struct {
+	type printInput struct {
 		ID     string `path:"id" maxLength:"64"`
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
@@ -100,7 +100,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		ID:      "print-decoy-report",
 		Summary: "A report of the decoys as a document",
 	},
-		func(_ context.Context, caller cases.Caller, in *printing) (string, []byte, error) {
+		func(_ context.Context, caller cases.Caller, in *printInput) (string, []byte, error) {
 			r, err := svc.Report(in.ID)
 			if !caller.Staff || errors.Is(err, docstore.ErrUnknown) {
 				return "", nil, api.Problemf(api.CodeNotFound, "", "there is no report %q", in.ID)
