@@ -47,6 +47,7 @@ func honeypotSetCommand() command.Command {
 					return command.Usagef("a new honeypot requires --service and --listen")
 				}
 				err = SetHoneypot(ctx, c, hp)
+				// Wait up to 30 seconds for the honeypot's node to report its state.
 				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.For.IsZero() &&
 					time.Now().Before(end); {
 					<-time.After(100 * time.Millisecond)
@@ -62,6 +63,7 @@ func honeypotSetCommand() command.Command {
 		})
 }
 
+// findHoneypot returns the honeypot with the given name, or the zero value if there is none.
 func findHoneypot(ctx context.Context, c *api.Client, name string) (hp honeypot.Honeypot, err error) {
 	all, err := Honeypots(ctx, c)
 	if i := slices.IndexFunc(all, func(hp honeypot.Honeypot) bool { return hp.ID == name }); i >= 0 {

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Routes of honeypots.
+// Routes of honeypots. The API calls a honeypot a "decoy", and a connection to one a "touch".
 const (
 	RouteHoneypots           = api.Prefix + "/decoys"
 	RouteHoneypot            = RouteHoneypots + "/{id}"
