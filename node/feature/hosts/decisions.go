@@ -67,21 +67,21 @@ func (svc *Service) decisions() (*decisions, error) {
 
 // orderFor returns the next order for a host, or nil if there is none.
 func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
-	switch i := m.Isolation; stateOf(m, s) {
+	switch isolation := m.Isolation; stateOf(m, s) {
 	case Isolating:
 		return &protocol.Order{
-			ID:      i.orderID(),
+			ID:      isolation.orderID(),
 			Do:      protocol.DoIsolate,
-			Decided: i.Since,
-			For:     time.Until(i.Until),
-			Allow:   i.Allow,
+			Decided: isolation.Since,
+			For:     time.Until(isolation.Until),
+			Allow:   isolation.Allow,
 		}
 	case Releasing:
-		if !d.clock.HasPassed(i.Since, i.Until) {
+		if !d.clock.HasPassed(isolation.Since, isolation.Until) {
 			// The isolation appears to have ended only because this node's clock jumped.
 			return nil
 		}
-		return &protocol.Order{ID: i.orderID(), Do: protocol.DoRelease, Decided: i.Since}
+		return &protocol.Order{ID: isolation.orderID(), Do: protocol.DoRelease, Decided: isolation.Since}
 	}
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {

@@ -49,7 +49,7 @@ func parseSeverity(word string) (s vuln.Severity) {
 	return s
 }
 
-func (d *decisions) evaluate(found *protocol.Findings, allows []string) verdict {
+func (d *decisions) evaluate(found *protocol.Findings, allowedActions []string) verdict {
 	inv := &found.Inventory
 	v := verdict{OS: inv.OS}
 	if len(inv.Addresses) > 0 {
@@ -72,7 +72,7 @@ func (d *decisions) evaluate(found *protocol.Findings, allows []string) verdict 
 		}
 	}
 	for _, u := range d.updatesInOrder() {
-		if gap := u.gapIn(found, allows); gap != nil {
+		if gap := u.gapIn(found, allowedActions); gap != nil {
 			v.Gaps = append(v.Gaps, *gap)
 			v.Costs.Updates += severityWeight(u.Severity) * gap.exposure()
 		}
@@ -100,7 +100,7 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 
 // gapIn returns the host's Gap for this update, or nil if the host does not need it. It truncates strings from the
 // host, because statuses are written in one batch, and one that is too large for the store would block all the others.
-func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
+func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 	inv := &found.Inventory
 	gap := &Gap{Update: u.ID}
 	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
@@ -113,7 +113,7 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 		}); i >= 0 {
 			gap.Has = found.Libraries[i].Version
 		}
-		if gap.Has == "" && slices.Contains(allows, protocol.DoLibrary) ||
+		if gap.Has == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
 			gap.Has != "" && software.Deb.Compare(gap.Has, u.To) < 0 {
 			return gap
 		}
@@ -124,12 +124,12 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 			gap.Has = p.Version
 		}
 	}
-	order := inv.Format.Compare(gap.Has, u.To)
-	if gap.Has == "" || order > 0 {
+	versionCmp := inv.Format.Compare(gap.Has, u.To)
+	if gap.Has == "" || versionCmp > 0 {
 		return nil
 	}
 	for _, p := range inv.Programs {
-		if order < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
+		if versionCmp < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
 			if len(gap.Programs) < maxGapPrograms {
 				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
 			}
@@ -141,7 +141,7 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 			}
 		}
 	}
-	gap.Restart = order == 0
+	gap.Restart = versionCmp == 0
 	if gap.Restart && len(gap.Programs) == 0 {
 		return nil
 	}
@@ -208,9 +208,9 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 }
 
 // buildSighting converts a host's inventory for the site's list of assets.
-func buildSighting(name string, at netip.Addr, inv *inventory.Inventory) asset.Sighting {
+func buildSighting(name string, addr netip.Addr, inv *inventory.Inventory) asset.Sighting {
 	s := asset.Sighting{
-		Addr:   at,
+		Addr:   addr,
 		At:     time.Now(),
 		Source: asset.Agent,
 		Mark:   "agent:" + name,

@@ -132,18 +132,18 @@ const (
 )
 
 func stateOf(m *Member, s *Status) string {
-	switch wanted := m.Isolation.isActive(); {
+	switch shouldBeIsolated := m.Isolation.isActive(); {
 	case m.Revoked != "":
 		return Revoked
 	case s.Seen.IsZero():
 		return Waiting
 	case s.isSilent():
 		return Silent
-	case wanted && s.outcome(m.Isolation.orderID()) == nil:
+	case shouldBeIsolated && s.outcome(m.Isolation.orderID()) == nil:
 		return Isolating
-	case wanted && s.Condition.Isolated:
+	case shouldBeIsolated && s.Condition.Isolated:
 		return Isolated
-	case wanted:
+	case shouldBeIsolated:
 		return IsolationLost
 	case s.Condition.Isolated && m.Isolation != nil:
 		return Releasing

@@ -46,11 +46,11 @@ type hostLimiter struct {
 }
 
 // Serve handles one check-in of a host.
-func (svc *Service) Serve(ctx context.Context, conn net.Conn, g Client) error {
+func (svc *Service) Serve(ctx context.Context, conn net.Conn, client Client) error {
 	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-	err := svc.serve(ctx, conn, g)
+	err := svc.serve(ctx, conn, client)
 	if errors.Is(err, docstore.ErrFull) {
 		err = refusal(err.Error())
 	}
@@ -64,35 +64,35 @@ func (svc *Service) Serve(ctx context.Context, conn net.Conn, g Client) error {
 	return err
 }
 
-func (svc *Service) serve(ctx context.Context, conn net.Conn, g Client) error {
+func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) error {
 	var hello protocol.Hello
 	if err := protocol.Read(conn, protocol.HelloMax, &hello); err != nil {
 		return err
 	}
 	if hello.Invitation != "" {
 		if in, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !in.isUsedUp() {
-			g.MarkAuthenticated()
+			client.MarkAuthenticated()
 		}
-		if err := svc.enrol(ctx, hello, g.Key); err != nil {
+		if err := svc.enrol(ctx, hello, client.Key); err != nil {
 			return err
 		}
 		return protocol.Write(conn, protocol.Welcome{})
 	}
-	m, err := svc.authenticate(ctx, hello.Host, g.Key)
+	m, err := svc.authenticate(ctx, hello.Host, client.Key)
 	if err != nil {
 		return err
 	}
-	v, ok := svc.admit(m.ID)
+	limiter, ok := svc.admit(m.ID)
 	if !ok {
 		return refusal("this host comes too often")
 	}
-	return withSlot(v.active, func() error {
-		return svc.slots.run(conn, v, func(conn net.Conn) error {
-			g.MarkAuthenticated()
+	return withSlot(limiter.active, func() error {
+		return svc.slots.run(conn, limiter, func(conn net.Conn) error {
+			client.MarkAuthenticated()
 			if hello.Fetch != "" {
 				return withSlot(svc.downloads, func() error { return svc.sendFile(ctx, conn, m, hello) })
 			}
-			return svc.exchange(ctx, conn, m, g.From)
+			return svc.exchange(ctx, conn, m, client.From)
 		})
 	})
 }
@@ -108,19 +108,19 @@ func withSlot(semaphore chan struct{}, do func() error) error {
 	}
 }
 
-func (svc *Service) admit(host string) (v *hostLimiter, ok bool) {
+func (svc *Service) admit(host string) (limiter *hostLimiter, ok bool) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	v = svc.limiters[host]
-	if v == nil {
-		v = &hostLimiter{active: make(chan struct{}, 1)}
-		svc.limiters[host] = v
+	limiter = svc.limiters[host]
+	if limiter == nil {
+		limiter = &hostLimiter{active: make(chan struct{}, 1)}
+		svc.limiters[host] = limiter
 	}
-	debt := max(time.Until(v.paidUntil), 0)
+	debt := max(time.Until(limiter.paidUntil), 0)
 	if ok = debt < checkInBurst*time.Second; ok {
-		v.paidUntil = time.Now().Add(debt + time.Second)
+		limiter.paidUntil = time.Now().Add(debt + time.Second)
 	}
-	return v, ok
+	return limiter, ok
 }
 
 // CheckInInterval returns the time between two check-ins of a host. It grows with the square root of the number of

@@ -91,7 +91,7 @@ type Service struct {
 
 // Open returns a Service, and loads the stored statuses of the hosts.
 func Open(cfg Config) (*Service, error) {
-	f := &Service{
+	svc := &Service{
 		cfg:         cfg,
 		members:     docstore.Open[*Member](cfg.Docs, "hosts", hostsMax),
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
@@ -122,16 +122,16 @@ func Open(cfg Config) (*Service, error) {
 		unsaved:   map[string]*Status{},
 		limiters:  map[string]*hostLimiter{},
 	}
-	return f, f.statuses.Watch(func(it lwwstore.Item[*Status]) {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		switch known := f.status[it.Key]; {
-		case it.Origin != cfg.Site:
-		case it.Deleted:
-			delete(f.status, it.Key)
-		case known == nil || it.Value.Seen.After(known.Seen):
-			f.status[it.Key] = it.Value
-			f.wake()
+	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
+		svc.mu.Lock()
+		defer svc.mu.Unlock()
+		switch known := svc.status[item.Key]; {
+		case item.Origin != cfg.Site:
+		case item.Deleted:
+			delete(svc.status, item.Key)
+		case known == nil || item.Value.Seen.After(known.Seen):
+			svc.status[item.Key] = item.Value
+			svc.wake()
 		}
 	})
 }
@@ -212,7 +212,7 @@ func (svc *Service) save() error {
 
 // raise raises an alert about one host. Alerts are aggregated by rule, host and subject.
 func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
-	at, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
+	addr, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
 	svc.cfg.Raise(&alert.Alert{
 		Detector:  Detector,
 		Rule:      rule,
@@ -220,7 +220,7 @@ func (svc *Service) raise(host string, s *Status, rule, subject string, severity
 		Class:     "Host security",
 		Severity:  severity,
 		Entity:    "host:" + host,
-		Dst:       netip.AddrPortFrom(at, 0),
+		Dst:       netip.AddrPortFrom(addr, 0),
 		Msg:       host + ": " + text,
 		Metadata:  map[string][]string{"title_zh": {host + "：" + chinese}},
 	})

@@ -75,8 +75,8 @@ func (s *slotConn) preemptIfSlow() bool {
 }
 
 // run acquires a slot and calls checkIn with the wrapped connection.
-func (p *slotPool) run(conn net.Conn, v *hostLimiter, checkIn func(net.Conn) error) error {
-	s := &slotConn{Conn: conn, limiter: v, slow: time.Now().UnixNano() < v.slowUntil.Load()}
+func (p *slotPool) run(conn net.Conn, limiter *hostLimiter, checkIn func(net.Conn) error) error {
+	s := &slotConn{Conn: conn, limiter: limiter, slow: time.Now().UnixNano() < limiter.slowUntil.Load()}
 	if !p.acquire(s.slow) {
 		return errBusy
 	}

@@ -96,10 +96,10 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 func (t *Tally) setScores(scores []int) {
 	slices.Sort(scores)
 	poor, _ := slices.BinarySearch(scores, minFairScore)
-	unsound, _ := slices.BinarySearch(scores, minSoundScore)
+	belowSound, _ := slices.BinarySearch(scores, minSoundScore)
 	t.Poor = poor
-	t.Fair = unsound - poor
-	t.Sound = len(scores) - unsound
+	t.Fair = belowSound - poor
+	t.Sound = len(scores) - belowSound
 	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
 }
 

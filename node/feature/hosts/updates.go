@@ -63,8 +63,8 @@ func (u *Update) orderID() string     { return u.ID + "/" + strconv.Itoa(u.Attem
 func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.To }
 
 func (u *Update) isReleasedTo(host string) bool {
-	_, first := u.First[host]
-	return u.State == General || u.State == Trial && first
+	_, isTrialHost := u.First[host]
+	return u.State == General || u.State == Trial && isTrialHost
 }
 
 func (d *decisions) isTrialHost(host string) bool {
