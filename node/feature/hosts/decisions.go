@@ -15,7 +15,7 @@ import (
 
 const ownChecksID = "site"
 
-// OwnChecks holds a site's changes to the shipped baseline.
+// OwnChecks holds a site's changes to the shipped baseline, the configuration checks that hosts run.
 type OwnChecks struct {
 	docstore.Head
 	Text string `json:"text" maxLength:"65536" doc:"YAML with skip and checks"`
@@ -83,6 +83,7 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 		}
 		return &protocol.Order{ID: isolation.orderID(), Do: protocol.DoRelease, Decided: isolation.Since}
 	}
+	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
 			return &protocol.Order{ID: u.orderID(), Do: u.Kind, Name: u.Name, Version: u.To, File: u.File}

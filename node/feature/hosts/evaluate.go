@@ -37,8 +37,9 @@ type verdict struct {
 
 // Gap is an update that a host is missing.
 type Gap struct {
-	Update   string           `json:"update"`
-	Has      string           `json:"has,omitempty" doc:"the version on its disk"`
+	Update string `json:"update"`
+	Has    string `json:"has,omitempty" doc:"the version on its disk"`
+	// Programs lists some running programs that still use the vulnerable code, and Ports the ports that they listen on.
 	Programs []string         `json:"programs,omitempty" doc:"some that run the old code: the weakness is in use"`
 	Ports    []inventory.Port `json:"ports,omitempty" doc:"where those listen"`
 	Restart  bool             `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
@@ -49,6 +50,8 @@ func parseSeverity(word string) (s vuln.Severity) {
 	return s
 }
 
+// evaluate compares a host's findings with the baseline checks and the announced updates. allowedActions lists the
+// kinds of order that the host's owner permits.
 func (d *decisions) evaluate(found *protocol.Findings, allowedActions []string) verdict {
 	inv := &found.Inventory
 	v := verdict{OS: inv.OS}
@@ -103,6 +106,7 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 	inv := &found.Inventory
 	gap := &Gap{Update: u.ID}
+	// An update for "debian" also applies to "debian 12", and one for "debian 12" to "debian 12.4".
 	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
 		!strings.HasPrefix(inv.System, u.System+".") {
 		return nil
@@ -113,6 +117,7 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 		}); i >= 0 {
 			gap.Has = found.Libraries[i].Version
 		}
+		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
 		if gap.Has == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
 			gap.Has != "" && software.Deb.Compare(gap.Has, u.To) < 0 {
 			return gap
@@ -129,6 +134,8 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 		return nil
 	}
 	for _, p := range inv.Programs {
+		// A program runs the old code if it uses the outdated package, or was started before the package was upgraded
+		// (Stale).
 		if versionCmp < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
 			if len(gap.Programs) < maxGapPrograms {
 				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
@@ -141,6 +148,7 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 			}
 		}
 	}
+	// If the new version is installed, the gap remains only while programs still run the old code.
 	gap.Restart = versionCmp == 0
 	if gap.Restart && len(gap.Programs) == 0 {
 		return nil

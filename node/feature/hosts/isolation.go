@@ -27,6 +27,7 @@ func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Forma
 // Isolate orders a host to be isolated at its next check-in. It replaces any earlier isolation.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
+		// If a response action also holds the host isolated, the two now share the isolation.
 		if m.Hold != holdNone && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
@@ -90,6 +91,7 @@ const (
 // Hold is like Isolate, but on behalf of a response action.
 func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
+		// A user's isolation is already active: share it without replacing it.
 		if m.Hold != holdExclusive && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
@@ -131,6 +133,7 @@ const (
 	Revoked       = "revoked"
 )
 
+// stateOf derives a host's state from the isolation that is ordered and the status that the host last reported.
 func stateOf(m *Member, s *Status) string {
 	switch shouldBeIsolated := m.Isolation.isActive(); {
 	case m.Revoked != "":
@@ -139,6 +142,7 @@ func stateOf(m *Member, s *Status) string {
 		return Waiting
 	case s.isSilent():
 		return Silent
+	// The host has not answered the isolation order yet.
 	case shouldBeIsolated && s.outcome(m.Isolation.orderID()) == nil:
 		return Isolating
 	case shouldBeIsolated && s.Condition.Isolated:

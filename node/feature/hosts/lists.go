@@ -16,20 +16,23 @@ import (
 
 // Row is the summary of a host in a list.
 type Row struct {
-	Name    string    `json:"name"`
-	Group   string    `json:"group,omitempty"`
-	State   string    `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	Name  string `json:"name"`
+	Group string `json:"group,omitempty"`
+	State string `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	// Address is the address that the host connects from or, behind NAT, the first one that it reports.
 	Address string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
 	OS      string    `json:"os,omitempty"`
 	Seen    time.Time `json:"seen,omitzero"`
 	Scored  bool      `json:"scored" doc:"not before its first findings, nor once it is revoked"`
 	Score   int       `json:"score" doc:"100 is best"`
 	Costs   Costs     `json:"costs"`
-	Lacks   int       `json:"lacks" doc:"updates"`
-	InUse   int       `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
-	Failed  int       `json:"failed" doc:"checks of the baseline"`
-	Changed int       `json:"changed" doc:"changes of files that nobody has accepted"`
-	Trend   []Point   `json:"trend,omitempty"`
+	// Lacks counts the missing updates, and InUse those whose vulnerable code is running. Failed counts failed baseline
+	// checks.
+	Lacks   int     `json:"lacks" doc:"updates"`
+	InUse   int     `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
+	Failed  int     `json:"failed" doc:"checks of the baseline"`
+	Changed int     `json:"changed" doc:"changes of files that nobody has accepted"`
+	Trend   []Point `json:"trend,omitempty"`
 }
 
 func rowOf(m *Member, s *Status) Row {
@@ -91,6 +94,7 @@ func (svc *Service) Hosts(q Filter) (Page, error) {
 	}
 	rank := func(r Row) int {
 		if !r.Scored {
+			// Hosts without a score sort after the best score, 100.
 			return 101
 		}
 		return r.Score
@@ -118,7 +122,9 @@ type Host struct {
 	Missing        []Missing                `json:"missing,omitempty"`
 	Checks         []Checked                `json:"checks,omitempty"`
 	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	Counted        int                      `json:"counted" doc:"changes ever: who accepts them sends this back"`
+	// Counted is the total number of unexplained file changes. A client passes it back to accept the changes that it
+	// has seen.
+	Counted int `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
 // SplitChanges separates the file changes that are still open from those that were accepted or are explained by a
@@ -194,6 +200,7 @@ func (svc *Service) Host(host string) (*Host, error) {
 // Progress is an update together with its roll-out counts.
 type Progress struct {
 	Update
+	// Pending counts the hosts that need the update and allow it, and Declines those that need it but do not allow it.
 	Pending  int       `json:"pending" doc:"hosts that lack it and would take it"`
 	Declines int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
 	Done     int       `json:"done"`
@@ -230,6 +237,7 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 		s := svc.statusOf(m)
 		for _, p := range counted {
 			switch state := p.stateOn(s); {
+			// Revoked hosts are not counted.
 			case m.Revoked != "":
 			case state == pending:
 				p.Pending++

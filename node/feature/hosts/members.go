@@ -33,8 +33,9 @@ type Member struct {
 	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
 	Revoked   string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
 	Isolation *Isolation           `json:"isolation,omitempty"`
-	Hold      responseHold         `json:"hold,omitempty"`
-	Reviewed  int                  `json:"reviewed,omitempty"` // how many of Status.Changes have been accepted
+	// Hold records whether a response action has requested the isolation.
+	Hold     responseHold `json:"hold,omitempty"`
+	Reviewed int          `json:"reviewed,omitempty"` // how many of Status.Changes have been accepted
 }
 
 // Invitation allows hosts to enrol. Its ID is the digest of its secret, which is not stored.

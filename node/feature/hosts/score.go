@@ -62,6 +62,8 @@ func extendTrend(trend []Point, now time.Time, score int) []Point {
 	var kept []Point
 	for i, p := range trend {
 		next := all[i+1].At
+		// Keep today's most recent points. Of earlier points, keep a day's last one while its successor is inside the
+		// window.
 		if date(p.At) == date(now) && len(all)-i <= maxPointsToday ||
 			date(p.At) != date(next) && now.Sub(next) < trendDays*day {
 			kept = append(kept, p)

@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// concurrent; below the link's limit on non-node peers, so that hosts cannot displace an enrolling node
+	// maxCheckIns limits concurrent check-ins. It is below the link's limit on non-node peers, so that hosts cannot
+	// displace an enrolling node.
 	maxCheckIns    = 48
 	downloadsMax   = 8
 	checkInTimeout = time.Minute
@@ -49,6 +50,7 @@ type hostLimiter struct {
 func (svc *Service) Serve(ctx context.Context, conn net.Conn, client Client) error {
 	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
+	// When ctx ends, a deadline in the past aborts any blocked read or write.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	err := svc.serve(ctx, conn, client)
 	if errors.Is(err, docstore.ErrFull) {
@@ -108,6 +110,7 @@ func withSlot(semaphore chan struct{}, do func() error) error {
 	}
 }
 
+// admit returns a host's limiter, and reports whether its rate limit allows another check-in.
 func (svc *Service) admit(host string) (limiter *hostLimiter, ok bool) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -129,6 +132,8 @@ func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
 
+// exchange runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. If
+// there is no order, the host may then upload events.
 func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
 	renewalDue := svc.cfg.Docs.Clock.Age(m.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
@@ -152,6 +157,7 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		return errors.New("the host was revoked during its session")
 	}
 	answer := protocol.Answer{
+		// The report is accepted only if the host's key has not expired.
 		Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
 		Next:  CheckInInterval(len(d.members)),
 		Root:  svc.cfg.Authority.Root().Fingerprint(),
@@ -194,6 +200,7 @@ func (svc *Service) setNextKey(ctx context.Context, m Member, next gmcrypto.Fing
 	return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "name its next key", svc.members.Put(&m)) == nil
 }
 
+// receiveEvents reads frames of events until the host closes the stream, and acknowledges each with one byte.
 func (svc *Service) receiveEvents(ctx context.Context, conn net.Conn, host string) error {
 	for {
 		batches, err := protocol.ReadFrame(conn, protocol.FrameMax)

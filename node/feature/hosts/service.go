@@ -126,6 +126,7 @@ func Open(cfg Config) (*Service, error) {
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
 		switch known := svc.status[item.Key]; {
+		// Ignore statuses of other sites.
 		case item.Origin != cfg.Site:
 		case item.Deleted:
 			delete(svc.status, item.Key)
@@ -156,7 +157,7 @@ func (svc *Service) wake() {
 func (svc *Service) statusOf(m *Member) *Status {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	// otherwise it belongs to an earlier host of that name
+	// A status with a different enrolment time belongs to an earlier host of the same name.
 	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) {
 		return s
 	}

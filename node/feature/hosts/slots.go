@@ -92,6 +92,8 @@ func (p *slotPool) run(conn net.Conn, limiter *hostLimiter, checkIn func(net.Con
 	return checkIn(s)
 }
 
+// acquire takes a slot and reports whether it got one. If none is free, it preempts a slow check-in and waits briefly,
+// unless the calling host is itself marked slow.
 func (p *slotPool) acquire(slow bool) bool {
 	select {
 	case p.semaphore <- struct{}{}:

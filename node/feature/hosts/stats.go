@@ -18,11 +18,12 @@ type Tally struct {
 	Hosts    int `json:"hosts"`
 	Silent   int `json:"silent"`
 	Isolated int `json:"isolated"`
-	InUse    int `json:"in_use" doc:"with a weakness in a running program"`
-	Sound    int `json:"sound" doc:"with a score of 85 or more"`
-	Fair     int `json:"fair"`
-	Poor     int `json:"poor" doc:"below 60"`
-	Score    int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
+	// InUse counts the hosts that run a program with a known vulnerability.
+	InUse int `json:"in_use" doc:"with a weakness in a running program"`
+	Sound int `json:"sound" doc:"with a score of 85 or more"`
+	Fair  int `json:"fair"`
+	Poor  int `json:"poor" doc:"below 60"`
+	Score int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
 }
 
 // SiteStats holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
@@ -35,8 +36,9 @@ type SiteStats struct {
 
 // Overview holds the host statistics of this site and of the sites below.
 type Overview struct {
-	Here   SiteStats     `json:"here"`
-	Below  []SiteStats   `json:"below,omitempty"`
+	Here  SiteStats   `json:"here"`
+	Below []SiteStats `json:"below,omitempty"`
+	// Pace is the interval between two check-ins of a host.
 	Pace   time.Duration `json:"pace_ns" doc:"between two visits of a host"`
 	Events bool          `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
 }
@@ -126,8 +128,9 @@ func (l *leaderMonitor) runOnce() error {
 	if current.Silent > stored.Silent && time.Since(l.started) < silentAfter {
 		return nil
 	}
-	// Limit the rate of writes, because with many hosts the statistics change constantly, and they are replicated over
-	// slow links.
+	// Store changed statistics at most once per check-in interval (less its 2 s minimum, so that small sites store at
+	// once), and unchanged ones hourly. With many hosts they change constantly, and they are replicated over slow
+	// links.
 	if age := current.At.Sub(stored.At).Abs(); current.Tally != stored.Tally && age >= CheckInInterval(current.Hosts)-CheckInInterval(0) || current.Hosts > 0 && age > time.Hour {
 		if err := l.stats.Put(statsKey, current); err != nil {
 			return err

@@ -67,6 +67,7 @@ func (svc *Service) processReport(
 	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
 	s.From, s.Condition = from.String(), r.Condition
+	// Record a new outcome, and drop the outcomes of orders that no longer apply.
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
 		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
@@ -169,6 +170,7 @@ func (svc *Service) processFindings(
 	return nil
 }
 
+// processChanges stores the file changes in a report, and raises an alert for those that no package explains.
 func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now time.Time) error {
 	if len(r.Changes) == 0 {
 		return nil
@@ -180,6 +182,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	var unexplained []integrity.Change
 	for _, c := range r.Changes {
 		c.At = c.At.UTC()
+		// Replace an implausible time from the host's clock.
 		if c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
 			c.At = now.UTC()
 		}
@@ -199,6 +202,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	if err := svc.changes.Put(m.ID, stored); err != nil || len(unexplained) == 0 {
 		return err
 	}
+	// Untold counts further changes that the host did not list in the report.
 	count, text := len(unexplained)+
 		int(r.Untold), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
 	if count > 1 {

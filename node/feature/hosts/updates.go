@@ -49,14 +49,16 @@ type Notice struct {
 type Update struct {
 	docstore.Head
 	Notice
-	Announced time.Time           `json:"announced"`
-	File      blob.Ref            `json:"file,omitzero" doc:"none: it cannot be pushed"`
-	Format    software.Format     `json:"format,omitempty"`
-	State     string              `json:"state" enum:"announced,trial,general,halted"`
-	Why       string              `json:"why,omitempty" doc:"it was halted"`
-	Attempt   int                 `json:"attempt,omitempty"`
-	First     map[string][]uint16 `json:"first,omitempty" doc:"the hosts that go first, with the ports that they served before"`
-	Soak      time.Duration       `json:"soak_ns,omitempty" doc:"how long those must be well with it"`
+	Announced time.Time       `json:"announced"`
+	File      blob.Ref        `json:"file,omitzero" doc:"none: it cannot be pushed"`
+	Format    software.Format `json:"format,omitempty"`
+	State     string          `json:"state" enum:"announced,trial,general,halted"`
+	Why       string          `json:"why,omitempty" doc:"it was halted"`
+	// Attempt counts the roll-outs. Each has its own order ID, so that hosts try again.
+	Attempt int                 `json:"attempt,omitempty"`
+	First   map[string][]uint16 `json:"first,omitempty" doc:"the hosts that go first, with the ports that they served before"`
+	// Soak is how long the trial hosts must stay healthy before the update goes to all hosts.
+	Soak time.Duration `json:"soak_ns,omitempty" doc:"how long those must be well with it"`
 }
 
 func (u *Update) orderID() string     { return u.ID + "/" + strconv.Itoa(u.Attempt) }
@@ -179,6 +181,7 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 	if err != nil {
 		return err
 	}
+	// The named hosts must all qualify. After them, fill up from all members in name order.
 	for i, host := range slices.Concat(first, slices.Sorted(maps.Keys(members))) {
 		if i >= len(first) && len(u.First) >= trialHostCount {
 			break
