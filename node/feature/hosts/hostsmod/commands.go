@@ -281,8 +281,8 @@ const maxChangesShown = 10
 
 // changeLines returns name-value pairs for a host's file changes, with the unaccepted ones first.
 func changeLines(e command.Env, h *hosts.Host) (lines []any) {
-	open, settled := h.SplitChanges()
-	all := slices.Concat(open, settled)
+	open, accepted := h.SplitChanges()
+	all := slices.Concat(open, accepted)
 	for i, c := range all[:min(len(all), maxChangesShown)] {
 		what := strings.TrimSpace(e.T(c.What) + " " + c.Package)
 		if i >= len(open) && c.Package == "" {
@@ -290,10 +290,10 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 		}
 		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
 	}
-	waiting := h.Changed - min(len(open), maxChangesShown) // includes changes that the site no longer stores
+	unshownOpen := h.Changed - min(len(open), maxChangesShown) // includes changes that the site no longer stores
 	if more := max(0, len(all)-maxChangesShown) + h.Changed - len(open); more > 0 {
 		lines = append(lines,
-			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting,
+			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
 				len(all)))
 	}
 	return lines
@@ -375,7 +375,7 @@ func announceUpdate(f *command.Flags) hostAction {
 		r.Kind = f.Args[0]
 		r.Name = f.Args[1]
 		r.To = f.Args[2]
-		if info, missing := os.Stat(*file); missing == nil && info.Size() > HostUpdateBytesMax {
+		if info, statErr := os.Stat(*file); statErr == nil && info.Size() > HostUpdateBytesMax {
 			r.Path, err = filepath.Abs(*file)
 		} else if *file != "" {
 			r.Content, err = command.ReadInput(f.Env, *file, HostUpdateBytesMax)

@@ -76,14 +76,14 @@ type idInput struct {
 }
 
 // handleNoResult registers a route whose handler returns only an error.
-func handleNoResult[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	api.HandleStored(s, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) {
+func handleNoResult[I any](router *api.Router, o api.Operation, f func(context.Context, *I) error) {
+	api.HandleStored(router, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) {
 		return struct{}{}, f(ctx, in)
 	})
 }
 
-func hostRoutes(s *api.Router, svc *hosts.Service) {
-	api.HandleStored(s, "hosts", api.Operation{
+func hostRoutes(router *api.Router, svc *hosts.Service) {
+	api.HandleStored(router, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHostOverview,
 		ID:      "fleet",
@@ -91,7 +91,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Score and trend of the hosts of this site and those below",
 	},
 		func(context.Context, *api.NoInput) (hosts.Overview, error) { return svc.Overview() })
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(router, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHosts,
 		ID:      "hosts",
@@ -99,7 +99,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Hosts with an agent, the worst first",
 	},
 		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return svc.Hosts(*in) })
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(router, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHost,
 		ID:      "host",
@@ -107,7 +107,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "All that is known of a host",
 	},
 		func(_ context.Context, in *hostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:   "POST",
 		Path:     routeHost + "/isolation",
 		ID:       "isolate-host",
@@ -119,7 +119,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 			i := hosts.Isolation{Until: time.Now().Add(in.Body.For), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
 				p, err := netip.ParsePrefix(text)
-				if a, notAddress := netip.ParseAddr(text); notAddress == nil {
+				if a, addrErr := netip.ParseAddr(text); addrErr == nil {
 					p = netip.PrefixFrom(a, a.BitLen())
 				} else if err != nil {
 					return api.Problemf(api.CodeBadRequest, "", "%.60q is neither an address nor a network", text)
@@ -128,7 +128,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 			}
 			return svc.Isolate(ctx, in.Host, i)
 		})
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHost + "/isolation",
 		ID:      "release-host",
@@ -136,7 +136,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Let an isolated host back",
 	},
 		func(ctx context.Context, in *hostInput) error { return svc.Release(ctx, in.Host) })
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:  "POST",
 		Path:    routeHost + "/accept",
 		ID:      "accept-host-changes",
@@ -146,7 +146,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
 			return svc.AcceptChanges(ctx, in.Host, in.Body.Counted)
 		})
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:  "POST",
 		Path:    routeHost + "/revoke",
 		ID:      "revoke-host",
@@ -156,7 +156,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *hostBodyInput[HostRevoke]) error {
 			return svc.Revoke(ctx, in.Host, in.Body.Reason)
 		})
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHost,
 		ID:      "remove-host",
@@ -165,7 +165,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 	},
 		func(ctx context.Context, in *hostInput) error { return svc.Remove(ctx, in.Host) })
 
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(router, "hosts", api.Operation{
 		Method:  "POST",
 		Path:    routeHostInvitations,
 		ID:      "invite-hosts",
@@ -175,7 +175,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *api.Body[HostInvite]) (*hosts.Invitation, error) {
 			return svc.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
 		})
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(router, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHostInvitations,
 		ID:      "host-invitations",
@@ -183,7 +183,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Tokens that hosts can still use",
 	},
 		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return svc.Invitations() })
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostInvitations + "/{id}",
 		ID:      "uninvite-hosts",
@@ -192,7 +192,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 	},
 		func(ctx context.Context, in *idInput) error { return svc.RevokeInvitation(ctx, in.ID) })
 
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(router, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHostBaseline,
 		ID:      "host-baseline",
@@ -200,7 +200,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "The checks that hosts are held against",
 	},
 		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return svc.Baseline() })
-	handleNoResult(s, api.Operation{
+	handleNoResult(router, api.Operation{
 		Method:  "PUT",
 		Path:    routeHostBaseline,
 		ID:      "set-host-baseline",
@@ -208,7 +208,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Skip shipped checks of hosts, and add the site's own",
 	},
 		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return svc.SetBaseline(ctx, in.Body) })
-	hostUpdateRoutes(s, svc)
+	hostUpdateRoutes(router, svc)
 }
 
 // hostUpdateRoutes registers the routes that announce updates and push them to hosts.
@@ -263,16 +263,16 @@ func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 }
 
 func announce(
-	ctx context.Context, s *api.Router, hosts *hosts.Service, in *api.Body[HostAnnounce],
+	ctx context.Context, router *api.Router, svc *hosts.Service, in *api.Body[HostAnnounce],
 ) (*hosts.Update, error) {
 	a := &in.Body
 	switch {
 	case a.Content != nil:
-		return hosts.Announce(ctx, a.Notice, bytes.NewReader(a.Content))
+		return svc.Announce(ctx, a.Notice, bytes.NewReader(a.Content))
 	case a.Path == "":
-		return hosts.Announce(ctx, a.Notice, nil)
+		return svc.Announce(ctx, a.Notice, nil)
 	}
-	if err := s.CheckPath(ctx, a.Path); err != nil {
+	if err := router.CheckPath(ctx, a.Path); err != nil {
 		return nil, err
 	}
 	if info, err := os.Stat(a.Path); err != nil || !info.Mode().IsRegular() {
@@ -283,5 +283,5 @@ func announce(
 		return nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	defer file.Close()
-	return hosts.Announce(ctx, a.Notice, file)
+	return svc.Announce(ctx, a.Notice, file)
 }
