@@ -21,6 +21,7 @@ type hostAction = func(context.Context, *api.Client) error
 // hostCommand returns a "host" subcommand that calls a node. The words of args before the first flag are its required
 // arguments. declare adds the flags and returns the action.
 func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
+	// Keep the part of args before the first "--" or "[".
 	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
 	return command.Command{
 		Name:    "host " + name,
@@ -375,6 +376,7 @@ func announceUpdate(f *command.Flags) hostAction {
 		r.Kind = f.Args[0]
 		r.Name = f.Args[1]
 		r.To = f.Args[2]
+		// A file that is too large to upload is passed by path, for the node to read from its own disk.
 		if info, statErr := os.Stat(*file); statErr == nil && info.Size() > HostUpdateBytesMax {
 			r.Path, err = filepath.Abs(*file)
 		} else if *file != "" {

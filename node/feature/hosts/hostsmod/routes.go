@@ -46,6 +46,7 @@ type HostRevoke struct {
 
 // HostAccept is a request to accept the file changes that a user has reviewed.
 type HostAccept struct {
+	// Counted is the value of Host.Counted that the user saw, so that later changes are not accepted unseen.
 	Counted int `json:"counted" doc:"as it was read"`
 }
 
@@ -58,8 +59,10 @@ type HostAnnounce struct {
 
 // HostPush is a request to start the roll-out of an update.
 type HostPush struct {
-	First []string      `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
-	Soak  time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
+	// First names the trial hosts, which get the update first. If it has fewer than two, the site chooses the rest.
+	First []string `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
+	// Soak is how long the trial hosts must stay healthy before the others get the update.
+	Soak time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
 }
 
 type hostInput struct {
@@ -226,10 +229,11 @@ func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 	},
 		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return svc.Updates() })
 	api.HandleStored(s, "hosts", api.Operation{
-		Method:  "POST",
-		Path:    routeHostUpdates,
-		ID:      "announce-host-update",
-		Need:    user.RightIssue,
+		Method: "POST",
+		Path:   routeHostUpdates,
+		ID:     "announce-host-update",
+		Need:   user.RightIssue,
+		// Leave room for the base64 encoding of the file.
 		BodyMax: HostUpdateBytesMax * 3 / 2,
 		Summary: "Announce a patch or a library",
 	}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
