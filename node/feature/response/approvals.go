@@ -60,8 +60,8 @@ func (s *Service) requireSecondApprover(o *Order) error {
 
 // restrict adds the approvals and limits that their cause requires to the orders of a rule or a step. A person
 // completes a step, so a step is restricted like a manual order.
-func (f *planFollower) restrict(ctx context.Context, a plan.Act, c cause, orders []*Order) error {
-	unconfirmed := f.needsConfirmation(ctx, a, c)
+func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orders []*Order) error {
+	unconfirmed := f.needsConfirmation(ctx, act, c)
 	for _, o := range orders {
 		if unconfirmed {
 			o.requireApproval(logConfirmer)

@@ -27,7 +27,7 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 	if err != nil || len(customers) == 0 {
 		return "", err
 	}
-	given, err := s.cfg.Records(ctx, authorisationRegister)
+	authorisations, err := s.cfg.Records(ctx, authorisationRegister)
 	if err != nil {
 		return "", err
 	}
@@ -40,7 +40,7 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {
 			continue
 		}
-		if !slices.ContainsFunc(given, func(a cases.Record) bool {
+		if !slices.ContainsFunc(authorisations, func(a cases.Record) bool {
 			return a.Unit == c.Unit && a.Fields[actField] == act && a.InForce()
 		}) {
 			return c.Fields[unitField], nil

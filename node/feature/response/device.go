@@ -24,7 +24,7 @@ type Device struct {
 	Profile  string    `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
 	Text     string    `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
 	Networks []string  `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
-	Spare    []string  `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
+	Exempt   []string  `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
 	Dry      bool      `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
 	Acts     []string  `json:"acts,omitempty" readOnly:"true"`
 	Leased   bool      `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
@@ -62,54 +62,54 @@ func Profiles() (list []Profile, err error) {
 	return list, nil
 }
 
-func (s *Service) driverOf(v *Device) (*driver.Device, error) {
-	p, err := driver.Read([]byte(v.Text))
+func (s *Service) driverOf(device *Device) (*driver.Device, error) {
+	p, err := driver.Read([]byte(device.Text))
 	if err != nil {
-		return nil, fmt.Errorf("the profile of %s: %w", v.ID, err)
+		return nil, fmt.Errorf("the profile of %s: %w", device.ID, err)
 	}
-	driver := &driver.Device{Access: v.Access, Profile: p, Agents: s.cfg.Agents}
-	return driver, driver.Check()
+	deviceDriver := &driver.Device{Access: device.Access, Profile: p, Agents: s.cfg.Agents}
+	return deviceDriver, deviceDriver.Check()
 }
 
 // compiled lazily: it takes a megabyte, which an agent must not spend
 var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
 // SetDevice adds or changes a device. owner is true if the caller owns the node's machine.
-func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, error) {
-	if !deviceNamePattern().MatchString(v.ID) {
+func (s *Service) SetDevice(ctx context.Context, device Device, owner bool) (Device, error) {
+	if !deviceNamePattern().MatchString(device.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
 	}
-	for _, text := range slices.Concat(v.Networks, v.Spare) {
+	for _, text := range slices.Concat(device.Networks, device.Exempt) {
 		if !parsePrefix(text).IsValid() {
 			return Device{}, docstore.Invalidf("%.64q is neither an address nor a network", text)
 		}
 	}
-	if err := s.fillDefaults(&v); err != nil {
+	if err := s.fillDefaults(&device); err != nil {
 		return Device{}, err
 	}
-	driver, err := s.driverOf(&v)
+	deviceDriver, err := s.driverOf(&device)
 	if err != nil {
 		return Device{}, docstore.Invalidf("%v", err)
 	}
-	if driver.Privileged() && !owner {
+	if deviceDriver.Privileged() && !owner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
 	// a dry run needs no approval, and would send any command that the profile calls a check
-	if driver.UsesAgents() && v.Profile == "" && !owner {
+	if deviceDriver.UsesAgents() && device.Profile == "" && !owner {
 		return Device{}, fmt.Errorf(
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
 			ErrNotAllowed)
 	}
-	if err := s.verifyNew(ctx, &v, driver); err != nil {
+	if err := s.verifyNew(ctx, &device, deviceDriver); err != nil {
 		return Device{}, err
 	}
-	v.Acts = slices.Sorted(maps.Keys(driver.Profile.Acts))
-	v.Leased = !slices.ContainsFunc(v.Acts, func(act string) bool { return driver.Profile.Acts[act].Lease == 0 })
-	if err := s.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address),
-		s.devices.Put(&v)); err != nil {
+	device.Acts = slices.Sorted(maps.Keys(deviceDriver.Profile.Acts))
+	device.Leased = !slices.ContainsFunc(device.Acts, func(act string) bool { return deviceDriver.Profile.Acts[act].Lease == 0 })
+	if err := s.cfg.Docs.Commit(ctx, "device "+device.ID, strings.TrimSpace("set "+device.Profile+" "+device.Address),
+		s.devices.Put(&device)); err != nil {
 		return Device{}, err
 	}
-	stored, err := s.devices.Get(v.ID)
+	stored, err := s.devices.Get(device.ID)
 	if err != nil {
 		return Device{}, err
 	}
@@ -117,45 +117,45 @@ func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 }
 
 // fillDefaults completes a device from its profile and from its stored version.
-func (s *Service) fillDefaults(v *Device) error {
+func (s *Service) fillDefaults(device *Device) error {
 	all, err := s.devices.All()
 	if err != nil {
 		return err
 	}
-	old := all[v.ID]
-	if v.Profile != "" && (old == nil || old.Profile != v.Profile || old.Text != v.Text || hasUnknownSetting(v)) {
-		v.Text = driver.Shipped()[v.Profile]
+	old := all[device.ID]
+	if device.Profile != "" && (old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
+		device.Text = driver.Shipped()[device.Profile]
 	}
-	if v.Text == "" {
+	if device.Text == "" {
 		return docstore.Invalidf("a device wants a description, or one of the profiles %s",
 			strings.Join(slices.Sorted(maps.Keys(driver.Shipped())), ", "))
 	}
-	v.Since = time.Now().Truncate(time.Second)
+	device.Since = time.Now().Truncate(time.Second)
 	if old == nil {
 		return nil
 	}
-	if old.Dry == v.Dry {
-		v.Since = old.Since
+	if old.Dry == device.Dry {
+		device.Since = old.Since
 	}
-	sameSteps := v.Text == old.Text && maps.Equal(v.Settings, old.Settings)
-	if v.Secret == "" && old.Secret != "" {
+	sameSteps := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
+	if device.Secret == "" && old.Secret != "" {
 		// otherwise the secret could be sent anywhere
-		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint {
+		if !sameSteps || device.Address != old.Address || old.Fingerprint != "" && device.Fingerprint != old.Fingerprint {
 			return docstore.Invalidf(
 				"changing the address, fingerprint, profile or a setting requires the secret again")
 		}
-		v.Secret = old.Secret
+		device.Secret = old.Secret
 	}
 	if !sameSteps {
-		return s.checkNoOpenOrders(v.ID)
+		return s.checkNoOpenOrders(device.ID)
 	}
 	return nil
 }
 
 // hasUnknownSetting reports whether a device has a setting that its copy of the profile lacks.
-func hasUnknownSetting(v *Device) bool {
-	p, err := driver.Read([]byte(v.Text))
-	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(v.Settings)), func(name string) bool {
+func hasUnknownSetting(device *Device) bool {
+	p, err := driver.Read([]byte(device.Text))
+	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(device.Settings)), func(name string) bool {
 		_, has := p.Settings[name]
 		return !has
 	})

@@ -163,8 +163,8 @@ func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
 	return list
 }
 
-func (f *planFollower) liftAll(ctx context.Context, reason string, fits func(*Order) bool) error {
-	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && fits(o) })
+func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
+	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && matches(o) })
 	for _, o := range open {
 		_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
 		err = errors.Join(err, orderErr)
@@ -179,26 +179,26 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 	if err != nil {
 		return err
 	}
-	given := map[string][]*Order{}
-	thisHour := map[string]bool{}
+	ordersByTarget := map[string][]*Order{}
+	targetsThisHour := map[string]bool{}
 	for _, o := range all {
 		if o.Rule == a.ID {
-			given[o.Target] = append(given[o.Target], o)
+			ordersByTarget[o.Target] = append(ordersByTarget[o.Target], o)
 			if time.Since(o.Asked) < time.Hour {
-				thisHour[o.Target] = true
+				targetsThisHour[o.Target] = true
 			}
 		}
 	}
 	for _, c := range causes {
 		target := parsePrefix(c.Target).Addr().String()
-		if f.hasOrder(ctx, a, c, given[target]) {
+		if f.hasOrder(ctx, a, c, ordersByTarget[target]) {
 			continue
 		}
 		orders, err := f.draftOrders(ctx, a, c.Order, c.at)
 		switch {
 		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
 			continue
-		case err == nil && len(thisHour) >= a.Most && !thisHour[target]:
+		case err == nil && len(targetsThisHour) >= a.Most && !targetsThisHour[target]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, a.Most)
 		case err == nil:
 			if err = f.restrict(ctx, a, c, orders); err == nil {
@@ -211,8 +211,8 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 		} else if err != nil {
 			return err
 		}
-		given[target] = orders
-		thisHour[target] = true
+		ordersByTarget[target] = orders
+		targetsThisHour[target] = true
 	}
 	return nil
 }

@@ -200,7 +200,7 @@ func (s *Service) draftOrders(
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		switch v := devices[name]; {
 		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) ||
-			containsAddr(v.Spare, target):
+			containsAddr(v.Exempt, target):
 		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):
 			o := template
 			o.ID = docstore.NewID()
@@ -275,7 +275,7 @@ func (s *Service) Order(id string) (*Order, error) { return s.orders.Get(id) }
 var errOrderEnded = docstore.Invalidf("the order is over")
 
 // amend changes the newest version of an open order.
-func (s *Service) amend(ctx context.Context, id, action string, change func(*Order) error) (*Order, error) {
+func (s *Service) amend(ctx context.Context, id, auditAction string, change func(*Order) error) (*Order, error) {
 	var o Order
 	err := docstore.Retry(func() error {
 		old, err := s.orders.Get(id)
@@ -290,7 +290,7 @@ func (s *Service) amend(ctx context.Context, id, action string, change func(*Ord
 		if err := change(&o); err != nil {
 			return err
 		}
-		return s.cfg.Docs.Commit(ctx, "linkage "+o.Target, action+": "+o.String(), s.orders.Put(&o))
+		return s.cfg.Docs.Commit(ctx, "linkage "+o.Target, auditAction+": "+o.String(), s.orders.Put(&o))
 	})
 	return &o, err
 }
@@ -341,11 +341,11 @@ func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason stri
 
 // Lift ends an order now. Undoing needs no approval.
 func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
-	what := "lifted"
+	auditAction := "lifted"
 	if l.Forget {
-		what = "left on the device"
+		auditAction = "left on the device"
 	}
-	return s.amend(ctx, id, what, func(o *Order) error {
+	return s.amend(ctx, id, auditAction, func(o *Order) error {
 		o.Lifted = &l
 		switch {
 		case l.Forget && (o.State != Undoing || o.LastError == ""):

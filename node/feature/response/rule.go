@@ -52,11 +52,11 @@ func describeTrigger(a *plan.Alerts) cases.Word {
 	if a == nil {
 		return cases.Word{ZH: "手动下达", EN: "by hand"}
 	}
-	which := slices.Concat(a.Detectors, a.Rules, a.Categories)
+	conditions := slices.Concat(a.Detectors, a.Rules, a.Categories)
 	if a.Count > 1 {
-		which = append(which, fmt.Sprintf("≥ %d×", a.Count))
+		conditions = append(conditions, fmt.Sprintf("≥ %d×", a.Count))
 	}
-	describe := func(level string) string { return strings.Join(append([]string{level}, which...), " · ") }
+	describe := func(level string) string { return strings.Join(append([]string{level}, conditions...), " · ") }
 	return cases.Word{
 		ZH: describe([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"),
 		EN: describe("alert, at least " + alert.Level(a.Level).String()),

@@ -38,15 +38,15 @@ func (s *Service) hasDevices() bool {
 
 func (s *Service) runAsLeader(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	group := task.Group{Stop: cancel}
+	defer group.Wait()
 	defer cancel()
 	s.cfg.Docs.Settle(ctx) // see the orders that the previous leader started
 
-	plan := &planFollower{Service: s, alarmed: map[string]time.Time{}}
-	all.Go(func() {
+	follower := &planFollower{Service: s, alarmed: map[string]time.Time{}}
+	group.Go(func() {
 		s.repeat(ctx, "follow the plan", func() error {
-			return errors.Join(plan.followAlerts(ctx), plan.followIncidents(ctx), s.prune(ctx))
+			return errors.Join(follower.followAlerts(ctx), follower.followIncidents(ctx), s.prune(ctx))
 		})
 	})
 	workers := map[string]*worker{}
@@ -62,7 +62,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 				workers[name] = &worker{Service: s, name: name, schedules: map[string]schedule{}}
 			}
 			if w := workers[name]; w.busy.CompareAndSwap(false, true) {
-				all.Go(func() { w.work(ctx) })
+				group.Go(func() { w.work(ctx) })
 			}
 		}
 		if !s.cfg.IsLeader() || !s.hasDevices() {

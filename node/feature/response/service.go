@@ -112,31 +112,31 @@ type Overview struct {
 
 // Overview returns the devices, the rules, and the orders that match f.
 func (s *Service) Overview(f Filter) (Overview, error) {
-	b := Overview{Devices: []Device{}, Rules: rulesOf(s.cfg.Plan()), Orders: []Order{}, States: map[State]int{}}
+	overview := Overview{Devices: []Device{}, Rules: rulesOf(s.cfg.Plan()), Orders: []Order{}, States: map[State]int{}}
 	devices, errDevices := s.devices.All()
 	orders, err := s.orders.All()
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		b.Devices = append(b.Devices, devices[name].withoutSecret())
+		overview.Devices = append(overview.Devices, devices[name].withoutSecret())
 	}
 	var ended []Order
 	for _, o := range slices.Backward(sortedByAge(orders)) {
-		b.States[o.State]++
+		overview.States[o.State]++
 		if o.isOpen() && o.LastError != "" {
-			b.Troubled++
+			overview.Troubled++
 		}
 		row := *o
 		row.Exchanges = nil
 		switch {
 		case !strings.Contains(strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " "), f.Text):
 		case o.isOpen():
-			b.Orders = append(b.Orders, row)
+			overview.Orders = append(overview.Orders, row)
 		default:
 			ended = append(ended, row)
 		}
 	}
-	b.Orders = append(b.Orders, ended...)
-	b.Orders = b.Orders[:min(len(b.Orders), cmp.Or(f.Limit, 200))]
-	return b, errors.Join(errDevices, err)
+	overview.Orders = append(overview.Orders, ended...)
+	overview.Orders = overview.Orders[:min(len(overview.Orders), cmp.Or(f.Limit, 200))]
+	return overview, errors.Join(errDevices, err)
 }
 
 func sortedByAge(orders map[string]*Order) []*Order {
@@ -146,11 +146,11 @@ func sortedByAge(orders map[string]*Order) []*Order {
 }
 
 // openOrders returns the matching orders that have not ended, the oldest first.
-func (s *Service) openOrders(fits func(*Order) bool) ([]*Order, error) {
+func (s *Service) openOrders(matches func(*Order) bool) ([]*Order, error) {
 	all, err := s.orders.All()
 	found := map[string]*Order{}
 	for id, o := range all {
-		if o.isOpen() && fits(o) {
+		if o.isOpen() && matches(o) {
 			found[id] = o
 		}
 	}

@@ -157,7 +157,7 @@ func (s *site) start(cfg Config) {
 func withFirewall(t *testing.T, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)
-		s.add("border", Device{Text: twoSteps, Spare: []string{"198.51.100.0/24"}})
+		s.add("border", Device{Text: twoSteps, Exempt: []string{"198.51.100.0/24"}})
 		test(t, s)
 	})
 }

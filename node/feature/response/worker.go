@@ -70,13 +70,13 @@ func (w *worker) work(ctx context.Context) {
 		if o == nil {
 			return
 		}
-		v := w.schedules[o.ID]
-		v.due = w.isDue(o)
+		sched := w.schedules[o.ID]
+		sched.due = w.isDue(o)
 		w.exchanges = nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
 			w.disconnect(ctx)
-			w.schedules[o.ID] = v.afterFailure()
+			w.schedules[o.ID] = sched.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
 			w.schedules[o.ID] = schedule{
@@ -94,10 +94,10 @@ func (w *worker) mostUrgent() *Order {
 	var ending, beginning, routine *Order
 	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
-		v := w.schedules[o.ID]
-		schedules[o.ID] = v
+		sched := w.schedules[o.ID]
+		schedules[o.ID] = sched
 		switch {
-		case v.due == w.isDue(o) && time.Now().Before(v.next):
+		case sched.due == w.isDue(o) && time.Now().Before(sched.next):
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
@@ -177,11 +177,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 // device may refuse a repeated step.
 func (w *worker) resume(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
-	holds, err := w.isInForce(ctx, job)
+	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && !o.Preexisting {
+	if !inForce && !o.Preexisting {
 		if err = w.session.Undo(ctx, job); err == nil {
 			err = w.session.Do(ctx, job)
 		}
@@ -225,11 +225,11 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 // opened up.
 func (w *worker) maintain(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
-	holds, err := w.isInForce(ctx, job)
+	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && o.Preexisting { // the preexisting rule has been removed
+	if !inForce && o.Preexisting { // the preexisting rule has been removed
 		job.SavedValues, err = w.session.Find(ctx, job)
 		if err == nil {
 			err = w.save(ctx, o, func(o *Order) {
@@ -238,10 +238,10 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 			})
 		}
 	}
-	if err == nil && (!holds || !o.Preexisting && w.act(o).Lease > 0) {
+	if err == nil && (!inForce || !o.Preexisting && w.act(o).Lease > 0) {
 		err = w.session.Do(ctx, job)
 	}
-	if err == nil && !holds {
+	if err == nil && !inForce {
 		err = w.session.Await(ctx, job, true)
 	}
 	if err != nil {
@@ -249,7 +249,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 	}
 	warning, err := w.session.Verify(ctx, job)
 	// only presence is compared, because a warning's text has request IDs
-	if err != nil || holds && o.LastError == "" && (warning == "") == (o.Warning == "") {
+	if err != nil || inForce && o.LastError == "" && (warning == "") == (o.Warning == "") {
 		return err
 	}
 	return w.save(ctx, o, func(o *Order) { o.LastError, o.Warning = "", warning })

@@ -84,7 +84,7 @@ fingerprint to compare.
 					"login":       &d.User,
 					"fingerprint": &d.Fingerprint,
 					"networks":    &d.Networks,
-					"spare":       &d.Spare,
+					"spare":       &d.Exempt,
 					"dry":         &d.Dry,
 				})
 				d.ID = f.Args[0]
