@@ -66,6 +66,7 @@ func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orde
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
+		// A cause without a case is an alert, not a step.
 		if c.Case == "" {
 			continue
 		}
@@ -84,7 +85,8 @@ func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orde
 }
 
 // needsConfirmation reports whether a person must confirm an alert before a rule without approvals acts on it. Anyone
-// who can send a log line can put any address in it.
+// who can send a log line can put any address in it. Unless the rule says otherwise, only the site's own addresses need
+// confirmation.
 func (f *planFollower) needsConfirmation(ctx context.Context, a plan.Act, c cause) bool {
 	if c.group == nil || len(a.Approve) > 0 || a.Logs == plan.TrustLogs {
 		return false

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// These are the names of a service provider's registers and of their fields.
+// These are the names of the registers (record books of the emergency plan) that a service provider keeps, and of their
+// fields: the customer's response devices, the authorised action, and the unit's name.
 const (
 	customerRegister, devicesField  = "customer", "联动设备"
 	authorisationRegister, actField = "authorisation", "操作"

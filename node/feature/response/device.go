@@ -21,14 +21,18 @@ import (
 type Device struct {
 	docstore.Head
 	driver.Access
-	Profile  string    `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
-	Text     string    `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
-	Networks []string  `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
-	Exempt   []string  `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
-	Dry      bool      `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
-	Acts     []string  `json:"acts,omitempty" readOnly:"true"`
-	Leased   bool      `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
-	Since    time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
+	Profile  string   `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
+	Text     string   `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
+	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
+	// Exempt lists the addresses and networks that the device never blocks or isolates.
+	Exempt []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
+	// Dry makes every new order a dry run.
+	Dry  bool     `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
+	Acts []string `json:"acts,omitempty" readOnly:"true"`
+	// Leased reports whether the device undoes its actions by itself when this site stops renewing them.
+	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
+	// Since is when the device was added, or Dry last changed. Earlier alerts and steps cause no orders on it.
+	Since time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
 }
 
 func (d Device) withoutSecret() Device {
@@ -71,7 +75,7 @@ func (s *Service) driverOf(device *Device) (*driver.Device, error) {
 	return deviceDriver, deviceDriver.Check()
 }
 
-// compiled lazily: it takes a megabyte, which an agent must not spend
+// deviceNamePattern is compiled lazily, because it takes a megabyte, which a host agent must not spend.
 var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
 // SetDevice adds or changes a device. owner is true if the caller owns the node's machine.

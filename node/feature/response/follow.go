@@ -39,6 +39,8 @@ type cause struct {
 	group *triage.Group // nil for a step
 }
 
+// followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
+// sites below.
 func (f *planFollower) followAlerts(ctx context.Context) error {
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(a plan.Act) bool { return a.Alert == nil })
 	last, err := f.cfg.LastAlert()
@@ -100,6 +102,7 @@ func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
 	return !inside || a.Inside
 }
 
+// followIncidents lifts the orders of incidents that have closed, and follows each open incident that has changed.
 func (f *planFollower) followIncidents(ctx context.Context) error {
 	open := map[string]time.Time{}
 	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{
@@ -119,6 +122,7 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 		}
 		if orderErr := f.followIncident(ctx, number); orderErr != nil {
 			err = errors.Join(err, orderErr)
+			// Leave it out of f.changed, so that it is tried again.
 			delete(open, number)
 		}
 	}
@@ -134,7 +138,7 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 		a := step.ResponseAction
 		switch {
 		case a == nil || step.Done.IsZero():
-		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // steps come first among the tasks
+		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
 			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool {
 				return o.Case == number && o.Rule == a.ID
 			}))
@@ -151,6 +155,8 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 	return err
 }
 
+// targets returns the addresses that a step acts on: the incident's own address, or else the sources on its attack
+// path.
 func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
 	if a.Whom == plan.Target {
 		return []string{v.Address}
@@ -217,6 +223,9 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 	return nil
 }
 
+// isCoveredBy reports whether an earlier order for the same address makes a new one unnecessary. For a step, any order
+// of the same case does. For an alert, the order must be open, or the alert must date from before the order's end or
+// from within its full duration.
 func (c *cause) isCoveredBy(o *Order) bool {
 	return o.Case == c.Case && (c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Asked.Add(o.For)))
 }

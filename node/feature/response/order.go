@@ -22,7 +22,7 @@ import (
 // State is the progress of an order.
 type State string
 
-// These are the states of an order. The last four are final.
+// These are the states of an order. The last four are final; Tried is the end of a dry run.
 const (
 	Waiting  State = "waiting" // for an approval
 	Ordered  State = "ordered"
@@ -35,7 +35,8 @@ const (
 	Tried    State = "tried"
 )
 
-// Order is one action on one device.
+// Order is one action on one device. By is empty if the emergency plan gave the order, and Rule names the plan's rule
+// that applies to it.
 type Order struct {
 	docstore.Head
 	Act    string        `json:"act" enum:"block,isolate"`
@@ -55,12 +56,15 @@ type Order struct {
 	State   State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
 	Asked   time.Time `json:"asked"`
 	Decided time.Time `json:"decided,omitzero"`
-	Began   time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
-	Until   time.Time `json:"until" doc:"of one that waits: when it lapses"`
-	Ended   time.Time `json:"ended,omitzero"`
+	// Began is when a check confirmed that the action was in force.
+	Began time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
+	// Until is when the action ends or, while the order waits for approval, when the request lapses.
+	Until time.Time `json:"until" doc:"of one that waits: when it lapses"`
+	Ended time.Time `json:"ended,omitzero"`
 
-	LastError   string            `json:"trouble,omitempty"`
-	Warning     string            `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	LastError string `json:"trouble,omitempty"`
+	Warning   string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	// Preexisting means that the device already had an equivalent rule from somebody else, which is never undone.
 	Preexisting bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
 	SavedValues driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
 	Exchanges   []driver.Exchange `json:"said,omitempty"`
@@ -75,7 +79,8 @@ type Approval struct {
 
 // Lifting is a request to end an order early.
 type Lifting struct {
-	Reason string       `json:"reason" minLength:"1" maxLength:"500"`
+	Reason string `json:"reason" minLength:"1" maxLength:"500"`
+	// Forget abandons an undo that keeps failing. A person must then clean up the device.
 	Forget bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
 	Who    cases.Person `json:"who,omitzero" readOnly:"true"`
 }
@@ -199,6 +204,8 @@ func (s *Service) draftOrders(
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		switch v := devices[name]; {
+		// Skip a device that the rule does not name, that lacks the action, that is newer than the cause, or that
+		// exempts the target.
 		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) ||
 			containsAddr(v.Exempt, target):
 		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):

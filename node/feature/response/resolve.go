@@ -29,8 +29,8 @@ type resolved struct {
 	at    time.Time
 }
 
-// deviceAt returns the name of the device that has an address, or "". The host name in fresh is resolved even if it is
-// cached.
+// deviceAt returns the name of the device that has an address, or "". The host name refreshHost is resolved even if it
+// is cached.
 func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, refreshHost string) string {
 	known := s.resolveHosts(ctx, devices, refreshHost)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {

@@ -36,6 +36,8 @@ func (s *Service) hasDevices() bool {
 	return err != nil || len(devices) > 0
 }
 
+// runAsLeader follows the plan, and runs a worker for each device that has open orders. It returns when this node stops
+// leading or no device is left.
 func (s *Service) runAsLeader(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	group := task.Group{Stop: cancel}

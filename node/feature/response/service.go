@@ -77,6 +77,7 @@ type Config struct {
 
 // Service manages the devices and orders of a site on one of its nodes.
 type Service struct {
+	// These count the confirmed actions, the alerts raised, and the orders held for an approval that no plan names.
 	Done, Failures, Held atomic.Uint64
 
 	cfg     Config
@@ -103,11 +104,13 @@ type Filter struct {
 
 // Overview lists the devices, rules and orders.
 type Overview struct {
-	Devices  []Device      `json:"devices"`
-	Rules    []Rule        `json:"rules" doc:"of the plan in force"`
-	Orders   []Order       `json:"orders" doc:"open ones first, then the newest; without what was said"`
-	States   map[State]int `json:"states" doc:"of all orders"`
-	Troubled int           `json:"troubled" doc:"open orders that a device does not follow"`
+	Devices []Device `json:"devices"`
+	Rules   []Rule   `json:"rules" doc:"of the plan in force"`
+	// Orders omits the exchanges with the devices.
+	Orders []Order       `json:"orders" doc:"open ones first, then the newest; without what was said"`
+	States map[State]int `json:"states" doc:"of all orders"`
+	// Troubled counts the open orders whose last attempt failed.
+	Troubled int `json:"troubled" doc:"open orders that a device does not follow"`
 }
 
 // Overview returns the devices, the rules, and the orders that match f.

@@ -79,6 +79,7 @@ func (w *worker) work(ctx context.Context) {
 			w.schedules[o.ID] = sched.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
+			// Check again after a third of the lease, and at least every checkInterval.
 			w.schedules[o.ID] = schedule{
 				next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval)),
 			}
@@ -97,6 +98,7 @@ func (w *worker) mostUrgent() *Order {
 		sched := w.schedules[o.ID]
 		schedules[o.ID] = sched
 		switch {
+		// The order waits for its next attempt, unless it has expired or been lifted since the last one.
 		case sched.due == w.isDue(o) && time.Now().Before(sched.next):
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
@@ -110,6 +112,7 @@ func (w *worker) mostUrgent() *Order {
 	return cmp.Or(ending, beginning, routine)
 }
 
+// serve takes the next step for an order. An order is due when it has expired or was lifted.
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
 	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
@@ -167,6 +170,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	}); err != nil {
 		return err
 	}
+	// Skip the action if it is already in force, unless the device must be told the new duration.
 	if !preexisting && (other == nil || other.State != Active || w.act(o).Timed()) {
 		err = w.session.Do(ctx, job)
 	}
@@ -248,7 +252,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	// only presence is compared, because a warning's text has request IDs
+	// Save only if something has changed. Only the presence of a warning is compared, because its text has request IDs.
 	if err != nil || inForce && o.LastError == "" && (warning == "") == (o.Warning == "") {
 		return err
 	}
