@@ -14,7 +14,7 @@ var errNoRules = errors.New("the answer has no list of rules")
 
 // alibabaGroup reads the quarantine group in two calls, because its type is in the list of groups and its rules are in
 // its attributes.
-func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {
 			SecurityGroup []struct {
@@ -27,12 +27,12 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		Send:    "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D",
 		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"},
 	}
-	if err := s.queryJSON(ctx, step, v, &list); err != nil || list.SecurityGroups == nil {
+	if err := s.queryJSON(ctx, step, values, &list); err != nil || list.SecurityGroups == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	found := list.SecurityGroups.SecurityGroup
-	if len(found) != 1 || found[0].VPC != cmp.Or(v.one("vpc"), found[0].VPC) {
-		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, v.one("quarantine"), v.one("vpc"))
+	if len(found) != 1 || found[0].VPC != cmp.Or(values.one("vpc"), found[0].VPC) {
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.one("quarantine"), values.one("vpc"))
 	}
 	g.openOutbound = found[0].Type != "enterprise"
 
@@ -45,13 +45,13 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 			InnerAccessPolicy, NextToken string
 			Permissions                  *struct{ Permission []alibabaRule }
 		}
-		if err := s.queryJSON(ctx, step, v, &page); err != nil || page.Permissions == nil {
+		if err := s.queryJSON(ctx, step, values, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
 		// this policy takes precedence over all rules
 		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
-				"and drop all outbound traffic", ErrLeaks, v.one("quarantine"))
+				"and drop all outbound traffic", ErrLeaks, values.one("quarantine"))
 		}
 		for _, r := range page.Permissions.Permission {
 			g.rules = append(g.rules, r.rule())
@@ -60,7 +60,7 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 			return g, nil
 		}
 		step.Send = first + "&NextToken=${next|query}"
-		v["next"] = []string{page.NextToken}
+		values["next"] = []string{page.NextToken}
 	}
 	return g, errors.New("the list of rules has too many pages")
 }
@@ -95,11 +95,11 @@ func (a alibabaRule) rule() rule {
 	// A rule that restricts the machine's own side does not apply to all traffic.
 	r.peer = peer
 	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
-		emptyIfAny(own, ipv4, ipv6))
+		emptyIfAny(own, allIPv4, allIPv6))
 	return r
 }
 
-func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, err error) {
+func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	type policy struct {
 		PolicyIndex                                      int
 		Action, Protocol, Port, CidrBlock, Ipv6CidrBlock string
@@ -117,7 +117,7 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 		Body:    `{"SecurityGroupId": ${quarantine|json}}`,
 		service: "vpc",
 	}
-	if err := s.queryJSON(ctx, step, v, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
+	if err := s.queryJSON(ctx, step, values, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	set := answer.Response.SecurityGroupPolicySet
@@ -137,8 +137,8 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 }
 
 // huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
-func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, err error) {
-	g.warning, err = s.huaweiPort(ctx, v)
+func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGroup, err error) {
+	g.warning, err = s.huaweiPort(ctx, values)
 	if err != nil {
 		return g, err
 	}
@@ -154,7 +154,7 @@ func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, e
 			} `json:"security_group_rules"`
 		} `json:"security_group"`
 	}
-	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v,
+	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, values,
 		&answer); err != nil || answer.Group == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
@@ -167,7 +167,7 @@ func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, e
 				protocol: r.Protocol,
 				ports:    r.Multiport,
 				peer: cmp.Or(r.Prefix, r.Group, r.Addresses,
-					map[bool]string{true: ipv6, false: ipv4}[r.Ethertype == "IPv6"]),
+					map[bool]string{true: allIPv6, false: allIPv4}[r.Ethertype == "IPv6"]),
 			})
 		}
 	}

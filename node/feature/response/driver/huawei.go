@@ -25,14 +25,14 @@ type subnet struct {
 }
 
 // subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC.
-func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err error) {
+func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
-	if emptyIfAny(v.one("vpc"), anyVPC) != "" {
+	if emptyIfAny(values.one("vpc"), anyVPC) != "" {
 		first += "&vpc_id=${vpc}"
 	}
 	for step, n := (Step{Send: first}), 0; n < pagesMax; n++ {
 		var page struct{ Subnets []subnet }
-		if err := s.queryJSON(ctx, step, v, &page); err != nil {
+		if err := s.queryJSON(ctx, step, values, &page); err != nil {
 			return nil, err
 		}
 		all = append(all, page.Subnets...)
@@ -40,43 +40,43 @@ func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err erro
 			return all, nil
 		}
 		step.Send = first + "&marker=${marker|query}"
-		v["marker"] = []string{all[len(all)-1].ID}
+		values["marker"] = []string{all[len(all)-1].ID}
 	}
 	return nil, fmt.Errorf("%w: the list of subnets has too many pages", ErrRefused)
 }
 
 // findSteps returns an action's Find steps. For Huawei, the search for a port is narrowed to the subnet of the device's
 // VPC that contains the address.
-func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error) {
+func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
 	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 ||
-		emptyIfAny(v.one("vpc"), anyVPC) == "" {
+		emptyIfAny(values.one("vpc"), anyVPC) == "" {
 		return steps, nil
 	}
-	subnets, err := s.subnets(ctx, v)
+	subnets, err := s.subnets(ctx, values)
 	if err != nil {
 		return nil, err
 	}
-	has := func(network string) bool {
+	containsTarget := func(network string) bool {
 		p, err := netip.ParsePrefix(network)
 		return err == nil && p.Contains(j.Target)
 	}
 	i := slices.IndexFunc(subnets, func(n subnet) bool {
-		return n.VPC == v.one("vpc") && (has(n.CIDR) || has(n.CIDR6))
+		return n.VPC == values.one("vpc") && (containsTarget(n.CIDR) || containsTarget(n.CIDR6))
 	})
 	if i < 0 {
-		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, v.one("vpc"), j.Target)
+		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, values.one("vpc"), j.Target)
 	}
-	v["network_id"] = []string{cmp.Or(subnets[i].Network, subnets[i].ID)}
+	values["network_id"] = []string{cmp.Or(subnets[i].Network, subnets[i].ID)}
 	steps[search].Send += "&network_id=${network_id|query}"
 	return steps, nil
 }
 
 // huaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
 // VPC.
-func (s *Session) huaweiPort(ctx context.Context, v Values) (warning string, err error) {
-	if v.one("port") == "" {
+func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string, err error) {
+	if values.one("port") == "" {
 		return "", nil
 	}
 	var answer struct {
@@ -84,17 +84,17 @@ func (s *Session) huaweiPort(ctx context.Context, v Values) (warning string, err
 			Filtered *bool `json:"port_security_enabled"`
 		}
 	}
-	if err := s.queryJSON(ctx, Step{Send: "GET /v1/${project}/ports?id=${port}"}, v, &answer); err != nil {
+	if err := s.queryJSON(ctx, Step{Send: "GET /v1/${project}/ports?id=${port}"}, values, &answer); err != nil {
 		return "", err
 	}
 	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
 		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks,
-			v.one("port"))
+			values.one("port"))
 	}
-	if emptyIfAny(v.one("vpc"), anyVPC) != "" {
+	if emptyIfAny(values.one("vpc"), anyVPC) != "" {
 		return "", nil
 	}
-	subnets, err := s.subnets(ctx, v)
+	subnets, err := s.subnets(ctx, values)
 	if err != nil || slices.ContainsFunc(subnets, func(n subnet) bool { return n.VPC != subnets[0].VPC }) {
 		warning = "the device names no VPC, so the address was looked for in all of the project's: check the machine, and set vpc"
 	}

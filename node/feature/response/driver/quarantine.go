@@ -60,7 +60,7 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if leak := g.findLeak(); leak != "" {
 		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.one("quarantine"), leak)
 	}
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, ipv6) {
+	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
 		g.warning = v.one("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
@@ -80,9 +80,9 @@ func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) 
 }
 
 const (
-	ipv4, ipv6      = "0.0.0.0/0", "::/0"
-	defaultPriority = 1 << 30 // priority of a group's behaviour when no rule matches
-	pagesMax        = 20
+	allIPv4, allIPv6 = "0.0.0.0/0", "::/0"
+	defaultPriority  = 1 << 30 // priority of a group's behaviour when no rule matches
+	pagesMax         = 20
 )
 
 // securityGroup is the common form of the three clouds' security groups.
@@ -101,35 +101,35 @@ type rule struct {
 
 func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
-		families := []string{ipv4, ipv6}
+		families := []string{allIPv4, allIPv6}
 		if strings.Contains(r.peer, ":") {
 			families = families[1:]
 		} else if strings.Contains(r.peer, ".") {
 			families = families[:1]
 		}
-		if r.allow && slices.ContainsFunc(families, func(all string) bool { return !g.denies(r, all) }) {
-			way := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
-			return fmt.Sprintf("allows %s %.100q: remove that rule", way,
+		if r.allow && slices.ContainsFunc(families, func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }) {
+			direction := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
+			return fmt.Sprintf("allows %s %.100q: remove that rule", direction,
 				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
 		}
 	}
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, ipv4) {
+	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv4) {
 		return "is a basic group, which allows outbound traffic: use an enterprise group, or drop all traffic to 0.0.0.0/0 and ::/0"
 	}
 	return ""
 }
 
 // denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
-func (g securityGroup) denies(r rule, all string) bool {
+func (g securityGroup) denies(r rule, wholeFamily string) bool {
 	return slices.ContainsFunc(g.rules, func(d rule) bool {
 		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" &&
-			d.peer == all
+			d.peer == wholeFamily
 	})
 }
 
 // emptyIfAny returns text, or "" if it equals one of the given spellings of "any".
-func emptyIfAny(text string, all ...string) string {
-	if slices.ContainsFunc(all, func(a string) bool { return strings.EqualFold(a, text) }) {
+func emptyIfAny(text string, spellings ...string) string {
+	if slices.ContainsFunc(spellings, func(a string) bool { return strings.EqualFold(a, text) }) {
 		return ""
 	}
 	return text

@@ -144,13 +144,13 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	act, v := s.actAndValues(j)
 	e := Exchange{Phase: "check"}
 	answer, err := s.exchange(ctx, &e, act.Check.Step, v)
-	holds, err := act.Check.evaluate(v, answer, err)
+	inForce, err := act.Check.evaluate(v, answer, err)
 	if err == nil {
 		e.Error = ""
-		e.Shows = map[bool]string{true: "present", false: "absent"}[holds]
+		e.Shows = map[bool]string{true: "present", false: "absent"}[inForce]
 	}
 	s.record(e)
-	return holds, err
+	return inForce, err
 }
 
 func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
@@ -177,7 +177,7 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 // Await polls until the device shows the wanted state, for at most the action's Settle time.
 func (s *Session) Await(ctx context.Context, j Job, want bool) error {
 	for end := time.Now().Add(s.profile.Acts[j.Act].Settle); ; {
-		if holds, err := s.IsInForce(ctx, j); err != nil || holds == want {
+		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == want {
 			return err
 		}
 		if !time.Now().Before(end) {

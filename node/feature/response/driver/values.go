@@ -58,14 +58,14 @@ func (v Values) fill(text string, escape func(string) string) (_ string, err err
 	return text, err
 }
 
-func format(list []string, how, argument string) (string, error) {
+func format(list []string, formatName, argument string) (string, error) {
 	switch {
 	case len(list) == 0:
 		return "", errors.New("this name is not defined")
-	case how == "list":
+	case formatName == "list":
 		text, err := json.Marshal(list)
 		return string(text), err
-	case how == "numbered":
+	case formatName == "numbered":
 		query := url.Values{}
 		for i, value := range list {
 			query.Set(argument+"."+strconv.Itoa(i+1), value)
@@ -73,12 +73,12 @@ func format(list []string, how, argument string) (string, error) {
 		return query.Encode(), nil
 	case len(list) > 1:
 		return "", fmt.Errorf("the device returned %d items, want one", len(list))
-	case how == "json":
+	case formatName == "json":
 		text, err := json.Marshal(list[0])
 		return string(text), err
-	case how == "query":
+	case formatName == "query":
 		return url.QueryEscape(list[0]), nil
-	case how == "":
+	case formatName == "":
 		return list[0], nil
 	}
 	return "", errors.New("the formats are json, query, list and numbered NAME")
@@ -128,8 +128,8 @@ func (v Values) maskLongerIPv6(answer string) string {
 }
 
 // extract returns the values at a path of a JSON response, or the matches of a pattern's group.
-func (v Values) extract(where, answer string) (found []string, err error) {
-	if path, ok := strings.CutPrefix(where, "$."); ok {
+func (v Values) extract(selector, answer string) (found []string, err error) {
+	if path, ok := strings.CutPrefix(selector, "$."); ok {
 		var root any
 		decoder := json.NewDecoder(strings.NewReader(answer))
 		decoder.UseNumber()
@@ -138,12 +138,12 @@ func (v Values) extract(where, answer string) (found []string, err error) {
 		}
 		return descend(root, strings.Split(path, ".")), nil
 	}
-	pattern, err := v.pattern(where)
+	pattern, err := v.pattern(selector)
 	if err != nil {
 		return nil, err
 	}
 	if pattern.NumSubexp() != 1 {
-		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", where)
+		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", selector)
 	}
 	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(answer), -1) {
 		found = append(found, m[1])
