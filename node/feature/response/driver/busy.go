@@ -48,6 +48,7 @@ func (p *Profile) statusError(status int, body []byte) error {
 	return nil
 }
 
+// cloudCode returns the error code in a response of Alibaba, Huawei or Tencent Cloud. Each sets only one of the fields.
 func cloudCode(body []byte) string {
 	var answer struct {
 		Code      string

@@ -65,7 +65,8 @@ type Step struct {
 	Send    string            `yaml:"send"`
 	Headers map[string]string `yaml:"headers"`
 	Body    string            `yaml:"body"`
-	// values to extract, by name: a JSON path such as $.ports.id, or a pattern with one group
+	// Keep names the values to extract from the response. Each is given as a JSON path such as $.ports.id, or as a
+	// pattern with one group.
 	Keep map[string]string `yaml:"keep"`
 
 	service string // the Tencent Cloud service, if it differs from the profile's
@@ -143,6 +144,7 @@ func (p *Profile) check() (err error) {
 		return fmt.Errorf("busy: %w", err)
 	}
 	known := (&Device{Profile: p}).values()
+	// The profile's headers are validated as a pseudo-step. They may use the values that the Open steps keep.
 	if err := validateSteps(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close),
 		len(p.Open)); err != nil {
 		return err

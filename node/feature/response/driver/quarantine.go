@@ -99,6 +99,8 @@ type rule struct {
 	peer            string // a network, or the name of a group or list
 }
 
+// findLeak describes the first way in which the group lets traffic pass, or returns "". An allow rule is harmless only
+// if a denial overrides it for every address family that its peer can have.
 func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
 		families := []string{allIPv4, allIPv6}

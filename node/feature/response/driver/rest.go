@@ -94,6 +94,8 @@ func (r restTransport) origin(s Step) string {
 	return address
 }
 
+// sanitizeError removes the URL from an error. For an untrusted certificate, it returns an error that shows the
+// fingerprint to enter.
 func (r restTransport) sanitizeError(err error) error {
 	if unknown, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return r.device.checkFingerprint(fingerprint(unknown.UnverifiedCertificates[0]))

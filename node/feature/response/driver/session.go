@@ -153,6 +153,8 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	return inForce, err
 }
 
+// evaluate reports whether the response to a check shows the action in force. err is the error of that exchange. If
+// Absent is set, a response that matches neither pattern is an error.
 func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	answer = v.maskLongerIPv6(answer)
 	present, errPresent := v.pattern(c.Present)

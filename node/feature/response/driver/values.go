@@ -17,6 +17,7 @@ import (
 type Values map[string][]string
 
 var (
+	// placeholder matches ${name}, ${name|format} and ${name|format argument}.
 	placeholder   = regexp.MustCompile(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
 	ipv6Candidate = regexp.MustCompile(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
 	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
@@ -58,6 +59,9 @@ func (v Values) fill(text string, escape func(string) string) (_ string, err err
 	return text, err
 }
 
+// format renders a placeholder's values. "list" gives a JSON array, and "numbered" the query parameters argument.1,
+// argument.2 and so on. The other formats need a single value: "json" quotes it, "query" escapes it for a URL, and ""
+// leaves it as it is.
 func format(list []string, formatName, argument string) (string, error) {
 	switch {
 	case len(list) == 0:
