@@ -65,8 +65,8 @@ fingerprint to compare.
 				f.String(name, "", "of the device")
 			}
 			f.Bool("dry", false, "on trial")
-			described := f.String("described", "", "a profile of your own")
-			secret := f.String("secret", "", "a file")
+			profileFile := f.String("described", "", "a profile of your own")
+			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
 				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
@@ -98,10 +98,10 @@ fingerprint to compare.
 						delete(d.Settings, name)
 					}
 				}
-				if *described != "" {
+				if *profileFile != "" {
 					d.Profile = ""
 				}
-				for field, file := range map[*string]string{&d.Text: *described, &d.Secret: *secret} {
+				for field, file := range map[*string]string{&d.Text: *profileFile, &d.Secret: *secretFile} {
 					if file == "" {
 						continue
 					}

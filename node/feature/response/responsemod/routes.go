@@ -25,14 +25,14 @@ const (
 )
 
 func handleAsMember[I, O any](
-	s *api.Router,
+	router *api.Router,
 	engine casesmod.CasesPort,
 	tag string,
 	o api.Operation,
 	f func(context.Context, cases.Caller, *I) (O, error),
 ) {
-	casesmod.HandleAsMember(s, engine, tag, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
-		out, err := f(ctx, who, in)
+	casesmod.HandleAsMember(router, engine, tag, o, func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
+		out, err := f(ctx, caller, in)
 		if errors.Is(err, response.ErrNotAllowed) {
 			err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
 		}
@@ -40,13 +40,13 @@ func handleAsMember[I, O any](
 	})
 }
 
-func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Service) {
+func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response.Service) {
 	const tag = "linkage"
-	type lifting struct {
+	type liftInput struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body response.Lifting
 	}
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteResponse,
 		ID:      "linkage",
@@ -56,7 +56,7 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
 			return svc.Overview(*in)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteProfiles,
 		ID:      "linkage-profiles",
@@ -64,7 +64,7 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		Summary: "Kinds of devices that the program knows",
 	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:          "POST",
 		Path:            RouteDevices,
 		ID:              "set-linkage-device",
@@ -75,7 +75,7 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
 			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteDevice,
 		ID:      "remove-linkage-device",
@@ -85,29 +85,29 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteDevice + "/trials",
 		ID:      "try-linkage-device",
 		Need:    user.RightIssue,
 		Summary: "Give one device a dry order",
 	},
-		func(ctx context.Context, who cases.Caller, in *trialInput) ([]*response.Order, error) {
+		func(ctx context.Context, caller cases.Caller, in *trialInput) ([]*response.Order, error) {
 			in.Body.Dry = true
 			in.Body.Devices = []string{in.ID}
-			return svc.Submit(ctx, who, in.Body)
+			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteOrders,
 		ID:      "give-linkage-order",
 		Need:    user.RightTriage,
 		Summary: "Have devices block or isolate an address",
 	},
-		func(ctx context.Context, who cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
-			return svc.Submit(ctx, who, in.Body)
+		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
+			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteOrder,
 		ID:      "linkage-order",
@@ -117,7 +117,7 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Order(in.ID)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:          "POST",
 		Path:            RouteOrder + "/approve",
 		ID:              "approve-linkage-order",
@@ -125,28 +125,28 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		NeedsRecentAuth: true,
 		Summary:         "Agree to an order",
 	},
-		func(ctx context.Context, who cases.Caller, in *api.PathName) (*response.Order, error) {
-			return svc.Approve(ctx, who, in.ID)
+		func(ctx context.Context, caller cases.Caller, in *api.PathName) (*response.Order, error) {
+			return svc.Approve(ctx, caller, in.ID)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteOrder + "/decline",
 		ID:      "decline-linkage-order",
 		Need:    user.RightCases,
 		Summary: "Refuse an order",
 	},
-		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
-			return svc.Decline(ctx, who, in.ID, in.Body.Reason)
+		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
-	handleAsMember(s, engine, tag, api.Operation{
+	handleAsMember(router, engine, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteOrder + "/lift",
 		ID:      "lift-linkage-order",
 		Need:    user.RightTriage,
 		Summary: "End an order before its time",
 	},
-		func(ctx context.Context, who cases.Caller, in *lifting) (*response.Order, error) {
-			in.Body.Who = who.Person
+		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+			in.Body.Who = caller.Person
 			return svc.Lift(ctx, in.ID, in.Body)
 		})
 }
@@ -156,11 +156,11 @@ type TargetCoverage struct {
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
 
-func coverageRoute(s *api.Router, own func() (*coverage.Index, error)) {
+func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
 	type target struct {
 		Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
 	}
-	api.Handle(s, "linkage", api.Operation{
+	api.Handle(router, "linkage", api.Operation{
 		Method:  "GET",
 		Path:    RouteCoverage,
 		ID:      "linkage-coverage",
@@ -172,7 +172,7 @@ func coverageRoute(s *api.Router, own func() (*coverage.Index, error)) {
 			if err != nil || a.Zone() != "" {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
 			}
-			index, err := own()
+			index, err := loadIndex()
 			a = a.Unmap()
 			if err == nil {
 				out.Covers = index.Check([]coverage.Entry{{Prefix: netip.PrefixFrom(a, a.BitLen())}})
