@@ -179,6 +179,7 @@ func responseActCommand(act, summary string) command.Command {
 					return command.Usagef("say why, with --reason")
 				}
 				r.Target = f.Args[0]
+				// A dry run gets the default reason "trial run".
 				r.Reason = cmp.Or(r.Reason, "试运行")
 				if err := confirmAct(f, r); err != nil {
 					return err
@@ -213,6 +214,7 @@ func actsText(e command.Env, acts []string) string {
 
 // followOrders prints orders once their devices have answered.
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
+	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
 	underWay := func(o response.Order) bool {
 		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting &&
 			(o.State != response.Active || o.Lifted != nil)

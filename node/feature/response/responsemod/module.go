@@ -111,8 +111,8 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// fromLogs reports whether a group's newest alert may come from a log line. That applies to the detectors that read
-// events, whose alerts name a flow only if they inspected its packets.
+// fromLogs reports whether a group's newest alert may come from a log line. Only the detectors that read events can
+// raise such an alert. Their alerts have a flow ID if they come from packets instead.
 func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	if !slices.Contains([]string{alert.Sigma, alert.Intel, scenario.Name, webattack.Name, business.Name}, g.Detector) {
 		return false

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// These are the routes for response devices and their orders.
+// These are the routes for response devices and their orders. The API calls this feature "linkage".
 const (
 	RouteResponse = api.Prefix + "/linkage"
 	RouteProfiles = RouteResponse + "/profiles"
@@ -73,6 +73,7 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		Summary:         "Add or change a device",
 	},
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
+			// A caller without a session uses the local socket, and so owns the machine.
 			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
 		})
 	handleAsMember(router, engine, tag, api.Operation{
