@@ -77,13 +77,13 @@ func (p *Permit) normalize(now time.Time) (err error) {
 	return err
 }
 
-func normalizeTargets(list []string, granted bool) (out []string, err error) {
+func normalizeTargets(list []string, rejectTooWide bool) (out []string, err error) {
 	for _, text := range list {
 		t, err := parseTarget(text)
 		if err != nil {
 			return nil, docstore.Invalidf("%v", err)
 		}
-		if granted && t.isTooWide() {
+		if rejectTooWide && t.isTooWide() {
 			return nil, docstore.Invalidf(
 				"%s has no one owner who could authorise it: name the networks or hosts themselves", t)
 		}

@@ -40,8 +40,8 @@ type grant struct {
 }
 
 // New returns a Service, which reads the store lazily. Any number of Services may share one document store.
-func New(c *docstore.Store) *Service {
-	return &Service{store: c, permits: docstore.Open[*Permit](c, "authorisations", permitsMax)}
+func New(store *docstore.Store) *Service {
+	return &Service{store: store, permits: docstore.Open[*Permit](store, "authorisations", permitsMax)}
 }
 
 // Save stores an authorisation or a new version of one, and returns it as stored.
