@@ -113,6 +113,7 @@ func (p *Permit) inHours(at time.Time) bool {
 	if from < to {
 		return from <= now && now < to
 	}
+	// The window spans midnight, or the whole day.
 	return from <= now || now < to
 }
 
@@ -166,6 +167,8 @@ func (t target) String() string {
 	return t.network.String()
 }
 
+// isTooWide reports whether a target is too large to have one owner: a wildcard for a public suffix, or a network wider
+// than /12 (/8 for 10.0.0.0 and loopback, /32 for IPv6). Unspecified and multicast addresses count too.
 func (t target) isTooWide() bool {
 	if t.name != "" {
 		domain, wildcard := strings.CutPrefix(t.name, "*.")

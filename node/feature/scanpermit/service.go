@@ -118,7 +118,7 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	for _, g := range grants {
 		switch {
 		case slices.ContainsFunc(g.exclude, covers):
-			// even if the authorisation has ended, because a fragile device stays fragile
+			// An exclusion applies even after its authorisation has ended, because a fragile device stays fragile.
 			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
 		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
 		case !at.Before(g.Until):
