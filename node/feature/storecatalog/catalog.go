@@ -54,29 +54,29 @@ type Catalog struct {
 // List returns all classes. A failing store affects only its own classes.
 func (c *Catalog) List(ctx context.Context) []StoredClass {
 	const telemetry, deviceAlerts = "event.dataset:=metric", "event.kind:=alert"
-	nodes, all := c.Nodes(ctx)
+	nodes, allAnswered := c.Nodes(ctx)
 	packets := StoredClass{
 		Class:     "packets",
 		Store:     "files",
 		Placement: "sharded",
 		Counted:   "all",
 		Nodes:     []NodeCount{},
-		Partial:   !all,
+		Partial:   !allAnswered,
 	}
 	for _, n := range nodes {
 		packets.Nodes = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles})
 		packets.Count = packets.Count + n.EvidenceFiles
 	}
-	if !all {
+	if !allAnswered {
 		packets.Error = errNodeSilent.Error()
 	}
 	sortNodes(packets.Nodes)
-	replicated := func(d StoredClass, count Counter) StoredClass {
+	replicated := func(class StoredClass, count Counter) StoredClass {
 		n, err := count(ctx)
-		d.Placement = "replicated"
-		d.Count = uint64(n)
-		d.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
-		return d.withError(err)
+		class.Placement = "replicated"
+		class.Count = uint64(n)
+		class.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
+		return class.withError(err)
 	}
 	s := c.Config.Store
 	return []StoredClass{
@@ -104,24 +104,24 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	}
 }
 
-func (c *Catalog) countEvents(ctx context.Context, d StoredClass) StoredClass {
-	d.Placement = "sharded"
-	d.Counted = "day"
-	d.Nodes = []NodeCount{}
+func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClass {
+	class.Placement = "sharded"
+	class.Counted = "day"
+	class.Nodes = []NodeCount{}
 	if c.Config.Store.IsExternal() {
-		d.Placement = "cluster"
+		class.Placement = "cluster"
 	}
-	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-countWindow))
+	r, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
 	for _, v := range r.Top {
-		d.Nodes = append(d.Nodes, NodeCount{path.Base(v.Value), v.Count})
-		d.Count = d.Count + v.Count
+		class.Nodes = append(class.Nodes, NodeCount{path.Base(v.Value), v.Count})
+		class.Count = class.Count + v.Count
 	}
-	sortNodes(d.Nodes)
-	d.Partial = !r.Complete
-	if d.Partial && len(r.Sites) > 0 {
-		d.Error = r.Sites[0].Reason
+	sortNodes(class.Nodes)
+	class.Partial = !r.Complete
+	if class.Partial && len(r.Sites) > 0 {
+		class.Error = r.Sites[0].Reason
 	}
-	return d.withError(err)
+	return class.withError(err)
 }
 
 func (c StoredClass) withError(err error) StoredClass {
