@@ -21,16 +21,18 @@ var errNodeSilent = errors.New("a node of the site does not answer")
 
 // StoredClass is one class of data at a site.
 type StoredClass struct {
-	Class     string      `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
-	Store     string      `json:"store" enum:"events,logs,files,ledger,observations"`
-	Placement string      `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
-	Days      int         `json:"days,omitempty" doc:"it is kept; absent: not by age"`
-	Count     uint64      `json:"count"`
-	Counted   string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
-	Nodes     []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
-	Query     string      `json:"query,omitempty" doc:"finds it in that store"`
-	Partial   bool        `json:"partial,omitempty" doc:"a node or a store did not answer"`
-	Error     string      `json:"error,omitempty"`
+	Class     string `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
+	Store     string `json:"store" enum:"events,logs,files,ledger,observations"`
+	Placement string `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
+	// Days is the retention. It is zero for a class that is not deleted by age.
+	Days    int         `json:"days,omitempty" doc:"it is kept; absent: not by age"`
+	Count   uint64      `json:"count"`
+	Counted string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
+	Nodes   []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
+	// Query is the search expression that selects the class in its store.
+	Query   string `json:"query,omitempty" doc:"finds it in that store"`
+	Partial bool   `json:"partial,omitempty" doc:"a node or a store did not answer"`
+	Error   string `json:"error,omitempty"`
 }
 
 // NodeCount is the count at one node. In a cluster it counts the records that the node has written there.
