@@ -57,7 +57,7 @@ type Candidate struct {
 	Value string `json:"value"`
 	claim.Profile
 	State       string     `json:"state" enum:"new,adopted,rejected,held"`
-	Why         string     `json:"why,omitempty" doc:"a guard holds it"`
+	HoldReason  string     `json:"why,omitempty" doc:"a guard holds it"`
 	By          string     `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
 	Rule        string     `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
 	AlertOnly   bool       `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
@@ -87,10 +87,10 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
 		for _, a := range adopted {
 			if a.AlertOnly == (name == SourceUnconfirmed) {
-				s.Notes = append(s.Notes, datedClaim{a.Claim, a.Added})
+				s.InlineClaims = append(s.InlineClaims, datedClaim{a.Claim, a.Added})
 			}
 		}
-		if s.Notes != nil {
+		if s.InlineClaims != nil {
 			list = append(list, s)
 		}
 	}

@@ -27,15 +27,15 @@ const (
 // catalogueSource is a source as it is distributed to the sites below, without its URL and credentials. A catalogue is
 // a gzipped JSON list of these. Heard is the time of the source's last update.
 type catalogueSource struct {
-	Name  string       `json:"name"`
-	Kind  string       `json:"kind"`
-	Trust int          `json:"trust"`
-	Heard time.Time    `json:"heard,omitzero"`
-	Parts []part       `json:"parts,omitempty"`
-	Own   []string     `json:"own,omitempty"`
-	Notes []datedClaim `json:"notes,omitempty"` // claims stored inline, such as manual entries; oldest first
+	Name         string       `json:"name"`
+	Kind         string       `json:"kind"`
+	Trust        int          `json:"trust"`
+	LastUpdate   time.Time    `json:"heard,omitzero"`
+	Parts        []part       `json:"parts,omitempty"`
+	Own          []string     `json:"own,omitempty"`
+	InlineClaims []datedClaim `json:"notes,omitempty"` // claims stored inline, such as manual entries; oldest first
 
-	// AlertOnly carries the Notes of SourceUnconfirmed. Older releases, which would let those claims trigger a block,
+	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a block,
 	// do not read this field.
 	AlertOnly []datedClaim `json:"alert_only,omitempty"`
 
@@ -49,25 +49,25 @@ type datedClaim struct {
 }
 
 // ownCatalogueSources returns the site's own sources, starting with the manual entries.
-func ownCatalogueSources(sources map[string]*sourceDoc, notes map[string]*manualEntry) (list []catalogueSource) {
-	if len(notes) > 0 {
+func ownCatalogueSources(sources map[string]*sourceDoc, manualEntries map[string]*manualEntry) (list []catalogueSource) {
+	if len(manualEntries) > 0 {
 		manual := catalogueSource{Name: claim.ManualSource, Kind: claim.ManualSource, Trust: 100}
-		for _, id := range slices.Sorted(maps.Keys(notes)) {
-			manual.Notes = append(manual.Notes, notes[id].Statement)
+		for _, id := range slices.Sorted(maps.Keys(manualEntries)) {
+			manual.InlineClaims = append(manual.InlineClaims, manualEntries[id].Statement)
 		}
-		slices.SortStableFunc(manual.Notes, func(a, b datedClaim) int { return a.Added.Compare(b.Added) })
+		slices.SortStableFunc(manual.InlineClaims, func(a, b datedClaim) int { return a.Added.Compare(b.Added) })
 		list = append(list, manual)
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		s := sources[name]
 		list = append(list, catalogueSource{
-			Name:    name,
-			Kind:    s.Kind,
-			Trust:   s.Trust,
-			Heard:   s.LastUpdate,
-			Parts:   s.Parts,
-			Own:     s.Own,
-			private: s.Private || s.isCloud(),
+			Name:       name,
+			Kind:       s.Kind,
+			Trust:      s.Trust,
+			LastUpdate: s.LastUpdate,
+			Parts:      s.Parts,
+			Own:        s.Own,
+			private:    s.Private || s.isCloud(),
 		})
 	}
 	return list
@@ -107,7 +107,7 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	}
 	for i := range list {
 		if s := &list[i]; s.Name == SourceUnconfirmed {
-			s.Notes, s.AlertOnly = s.AlertOnly, nil
+			s.InlineClaims, s.AlertOnly = s.AlertOnly, nil
 		}
 	}
 	return list, nil
@@ -135,27 +135,27 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		return err
 	}
 	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}
-	before := "[]"
+	previousText := "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
+		previousText, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
 	}
 	// read after the catalogue, or stale sources could replace a newer catalogue
 	sources, sourcesErr := svc.sources.All()
-	notes, entriesErr := svc.manualEntries.All()
+	manualEntries, entriesErr := svc.manualEntries.All()
 	adopted, _, adoptedErr := svc.adopted()
 	shared := []catalogueSource{}
-	for _, s := range append(ownCatalogueSources(sources, notes), adoptedCatalogueSources(adopted)...) {
+	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		if s.Name == SourceUnconfirmed {
-			s.Notes, s.AlertOnly = nil, s.Notes
+			s.InlineClaims, s.AlertOnly = nil, s.InlineClaims
 		}
-		s.Notes = slices.DeleteFunc(s.Notes, func(d datedClaim) bool { return d.EffectiveTLP() == claim.Red })
+		s.InlineClaims = slices.DeleteFunc(s.InlineClaims, func(d datedClaim) bool { return d.EffectiveTLP() == claim.Red })
 		if !s.private {
 			shared = append(shared, s)
 		}
 	}
 	text, err := json.MarshalIndent(shared, "", " ")
-	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil || string(text) == before && !force {
+	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil || string(text) == previousText && !force {
 		return err
 	}
 	var packed bytes.Buffer

@@ -13,7 +13,7 @@ import (
 
 // detector matches traffic and events against the current view. It stays installed in the engine when the view is
 // replaced.
-type detector struct{ l *Service }
+type detector struct{ svc *Service }
 
 // Name implements engine.Detector.
 func (detector) Name() string { return alert.Intel }
@@ -25,18 +25,18 @@ func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 
 // NewJudge implements engine.EventDetector. It returns the evaluator for log events.
 func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns },
+	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.svc.view.Load().patterns },
 		d.recordingSightings(emit))
 }
 
-func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indicator} }
+func (d detector) finder() finder { return finder{d.svc.view.Load, (*Entry).indicator} }
 
 // recordingSightings wraps emit. The wrapper records every hit as a sighting, and emits only the alerts of active
 // entries.
 func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if e := d.l.view.Load().byKey(a.Indicator, d.l.cfg.Docs.Clock.Now()); e != nil {
-			d.l.sightings.hit(e, a.Time)
+		if e := d.svc.view.Load().byKey(a.Indicator, d.svc.cfg.Docs.Clock.Now()); e != nil {
+			d.svc.sightings.hit(e, a.Time)
 			if e.State == claim.Active {
 				emit(e.annotateAlert(a))
 			}

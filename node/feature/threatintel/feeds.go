@@ -44,31 +44,31 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 	if len(sources) == 0 || !svc.cfg.IsLeader() {
 		return 0, errs
 	}
-	for name, c := range sources {
-		pause := time.Duration(c.Hours) * time.Hour
+	for name, doc := range sources {
+		pause := time.Duration(doc.Hours) * time.Hour
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
 		// by now, the parts would have arrived if another node had them
-		partsLost := loaded.waiting && time.Since(c.LastUpdate) >= pullRetryDelay
-		if c.Error != "" || c.More || partsLost {
+		partsLost := loaded.waiting && time.Since(doc.LastUpdate) >= pullRetryDelay
+		if doc.Error != "" || doc.More || partsLost {
 			pause = pullRetryDelay
 		}
 		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
 		switch {
-		case c.isPulled() && time.Since(c.LastAttempt).Abs() >= pause:
+		case doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= pause:
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
-		case (c.isSilent(svc.cfg.Docs.Clock) || partsLost && !c.isPulled()) &&
-			(!c.LastAlert.After(c.LastUpdate) || c.isPulled() && time.Since(c.LastAlert).Abs() >= claim.Day):
-			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *c, partsLost))
+		case (doc.isSilent(svc.cfg.Docs.Clock) || partsLost && !doc.isPulled()) &&
+			(!doc.LastAlert.After(doc.LastUpdate) || doc.isPulled() && time.Since(doc.LastAlert).Abs() >= claim.Day):
+			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *doc, partsLost))
 		}
 	}
 	return time.Minute, errs
 }
 
-func (svc *Service) raiseSilentAlert(ctx context.Context, c sourceDoc, partsLost bool) error {
-	c.LastAlert = time.Now()
-	if err := svc.commit(ctx, "intelligence source "+c.Name, "is silent", svc.sources.Put(&c)); err != nil {
+func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLost bool) error {
+	doc.LastAlert = time.Now()
+	if err := svc.commit(ctx, "intelligence source "+doc.Name, "is silent", svc.sources.Put(&doc)); err != nil {
 		return err
 	}
 	a := &alert.Alert{
@@ -76,18 +76,18 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, c sourceDoc, partsLost
 		Rule:     "intel-source-silent",
 		Class:    "Intelligence source silent",
 		Severity: 3,
-		Entity:   "source:" + c.Name,
+		Entity:   "source:" + doc.Name,
 	}
-	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", c.Name,
-		time.Since(cmp.Or(c.LastUpdate, c.Since)).Hours())
-	a.Metadata = map[string][]string{"title_zh": {"情报来源 " + c.Name + " 停止更新"}}
-	if c.isPulled() {
+	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", doc.Name,
+		time.Since(cmp.Or(doc.LastUpdate, doc.Since)).Hours())
+	a.Metadata = map[string][]string{"title_zh": {"情报来源 " + doc.Name + " 停止更新"}}
+	if doc.isPulled() {
 		a.Severity = 2
-		a.Metadata["error"] = []string{c.Error}
+		a.Metadata["error"] = []string{doc.Error}
 	} else if partsLost {
 		a.Severity, a.Msg = 2, fmt.Sprintf(
-			"intelligence from %s is missing, as after a restore: import its file again with --replace", c.Name)
-		a.Metadata["title_zh"] = []string{"情报来源 " + c.Name + " 的内容已丢失，请重新导入"}
+			"intelligence from %s is missing, as after a restore: import its file again with --replace", doc.Name)
+		a.Metadata["title_zh"] = []string{"情报来源 " + doc.Name + " 的内容已丢失，请重新导入"}
 	}
 	svc.cfg.Raise(a)
 	return nil
@@ -104,58 +104,58 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	if !old.isPulled() {
 		return u, docstore.Invalidf("%s is not a feed", name)
 	}
-	c := *old
+	doc := *old
 	// parts are missing, as after a restore, so pull everything again
 	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting {
-		c.Cursor = ""
+		doc.Cursor = ""
 	}
-	d := &delivery{format: c.Kind, complete: c.Kind == KindURL || c.Cursor == "" && len(c.Parts) > 0}
-	if err = d.pull(ctx, &c); err == nil {
+	d := &delivery{format: doc.Kind, complete: doc.Kind == KindURL || doc.Cursor == "" && len(doc.Parts) > 0}
+	if err = d.pull(ctx, &doc); err == nil {
 		svc.writeMu.Lock()
 		defer svc.writeMu.Unlock()
-		u, err = svc.update(ctx, c, d)
+		u, err = svc.update(ctx, doc, d)
 		if !errors.Is(err, docstore.ErrInvalid) && !errors.Is(err, docstore.ErrFull) {
 			return u, err
 		}
 	}
-	c = *old
-	c.LastAttempt, c.Error = time.Now(), fmt.Sprintf("%.300s", err)
-	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&c)),
-		fmt.Errorf("%w: %s", ErrFeed, c.Error))
+	doc = *old
+	doc.LastAttempt, doc.Error = time.Now(), fmt.Sprintf("%.300s", err)
+	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&doc)),
+		fmt.Errorf("%w: %s", ErrFeed, doc.Error))
 }
 
 // pull fetches the feed into d, and advances the cursor in c.
-func (d *delivery) pull(ctx context.Context, c *sourceDoc) (err error) {
+func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
-	client := c.Open(document.Foreign().Bytes)
+	client := doc.Open(document.Foreign().Bytes)
 	defer client.Close()
-	if c.Kind == KindWarnings {
-		d.list, _, err = client.Get(ctx, c.URL, "")
+	if doc.Kind == KindWarnings {
+		d.list, _, err = client.Get(ctx, doc.URL, "")
 		return err
 	}
-	c.More = false
+	doc.More = false
 	return d.read(func(all *threat.Collection) (summary feed.Reading, err error) {
 		handle := func(body []byte) (enough bool, err error) {
 			reading, err := feed.Read(bytes.NewReader(body), all)
 			d.losses.Merge(reading.Losses)
 			summary.Format = reading.Format
-			c.More = c.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
-			return c.More, err
+			doc.More = doc.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
+			return doc.More, err
 		}
 		var body []byte
-		switch c.Kind {
+		switch doc.Kind {
 		case KindTAXII:
-			c.Cursor, err = taxii.Poll(ctx, client, c.URL, c.Cursor, handle)
+			doc.Cursor, err = taxii.Poll(ctx, client, doc.URL, doc.Cursor, handle)
 		case KindMISP:
-			err = d.pollMISP(ctx, client, c, handle)
+			err = d.pollMISP(ctx, client, doc, handle)
 		default:
-			body, _, err = client.Get(ctx, c.URL, "")
+			body, _, err = client.Get(ctx, doc.URL, "")
 			if err == nil {
 				_, err = handle(body)
 			}
 		}
-		summary.Format = cmp.Or(summary.Format, c.Kind)
+		summary.Format = cmp.Or(summary.Format, doc.Kind)
 		return summary, err
 	})
 }

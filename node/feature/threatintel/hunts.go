@@ -30,37 +30,37 @@ type huntProgress map[string]time.Time
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
 	name := svc.cfg.Node + map[bool]string{true: "/hand", false: "/parts"}[manual]
 	var lastFullScan time.Time
-	var last huntTargets
+	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
 		done, _, err := svc.hunts.Get(svc.cfg.Site, name)
 		if err != nil || svc.cfg.Events == nil {
 			return 0, err
 		}
-		q, err := svc.newHuntTargets(v, manual, done)
+		targets, err := svc.newHuntTargets(v, manual, done)
 		switch {
 		case err != nil:
 			return 0, err
-		case maps.EqualFunc(q.through, done, time.Time.Equal):
-			if wait := recheckDelay - time.Since(last.knownAt); wait > 0 {
+		case maps.EqualFunc(targets.through, done, time.Time.Equal):
+			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
-			q, last = last, huntTargets{}
-			return 0, svc.hunt(ctx, v, q)
-		case len(q.claims) <= hunt.MaxFilterValues:
-			last = huntTargets{
-				claims:  append(last.claims[max(0, len(last.claims)+len(q.claims)-hunt.MaxFilterValues):], q.claims...),
-				knownAt: q.knownAt,
+			targets, recheck = recheck, huntTargets{}
+			return 0, svc.hunt(ctx, v, targets)
+		case len(targets.claims) <= hunt.MaxFilterValues:
+			recheck = huntTargets{
+				claims:  append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):], targets.claims...),
+				knownAt: targets.knownAt,
 			}
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
-		if err = svc.hunt(ctx, v, q); len(q.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
+		if err = svc.hunt(ctx, v, targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
 		}
 		if err != nil {
 			return 0, err
 		}
-		return recheckDelay, svc.hunts.Put(name, q.through)
+		return recheckDelay, svc.hunts.Put(name, targets.through)
 	}
 }
 
@@ -71,39 +71,39 @@ type huntTargets struct {
 }
 
 func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (huntTargets, error) {
-	q := huntTargets{knownAt: time.Now(), through: huntProgress{}}
+	targets := huntTargets{knownAt: time.Now(), through: huntProgress{}}
 	for i, s := range v.sources {
 		if (s.Kind == claim.ManualSource) != manual {
 			continue
 		}
-		q.through[s.id()] = s.newest()
+		targets.through[s.id()] = s.newest()
 		if err := svc.reader(v).eachClaimSince(i, done[s.id()], func(d datedClaim) bool {
 			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
-				q.claims = append(q.claims, d.Claim)
+				targets.claims = append(targets.claims, d.Claim)
 			}
-			return len(q.claims) <= hunt.MaxFilterValues
+			return len(targets.claims) <= hunt.MaxFilterValues
 		}); err != nil {
-			return q, err
+			return targets, err
 		}
 	}
-	return q, nil
+	return targets, nil
 }
 
 // hunt searches stored events for the targets and records the sightings. It raises an alert for each value that the
 // site saw before it was known as an indicator.
-func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
+func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) error {
 	entries := map[string]*Entry{}
-	sums := map[string]Sighting{}
+	found := map[string]Sighting{}
 	var matched []*Entry
 	seeker := v.seekerForAll(func(e *Entry) { matched = append(matched, e) })
-	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, q.claims, q.knownAt,
+	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
 		func(g *hunt.Group) {
 			matched = matched[:0]
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
-				if sum := sums[e.Key]; e.InForce() && (sum.Stored > 0 || len(sums) < sightingsMax) {
-					sum.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
-					entries[e.Key], sums[e.Key] = e, sum
+				if sighting := found[e.Key]; e.InForce() && (sighting.Stored > 0 || len(found) < sightingsMax) {
+					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
+					entries[e.Key], found[e.Key] = e, sighting
 				}
 			}
 		}); err != nil {
@@ -113,18 +113,18 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int {
 		return b.Confidence - a.Confidence
 	}) {
-		sum, before := sums[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
-		isNew := len(before) == 0 || before[0].First.Sub(sum.First) > time.Minute
+		sighting, before := found[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
+		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
 		if isNew || before[0].Hits == 0 {
-			svc.sightings.record(e, sum) // otherwise the value was already known, and these events were counted as hits
+			svc.sightings.record(e, sighting) // otherwise the value was already known, and these events were counted as hits
 		}
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
 			a.Rule = "intel-retro-hunt"
 			a.Msg = "Met before it was known: " + a.Msg
-			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sum.First.Format(time.RFC3339)},
-				[]string{fmt.Sprint(sum.Stored)}
+			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sighting.First.Format(time.RFC3339)},
+				[]string{fmt.Sprint(sighting.Stored)}
 			svc.cfg.Raise(a)
 			raised++
 		}
@@ -135,12 +135,12 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 
 // huntedSites lists the sites at which a node has searched its stored events for a value.
 func (svc *Service) huntedSites(
-	v *view, about *claim.Claim, within func(identity.Site) bool,
+	v *view, c *claim.Claim, within func(identity.Site) bool,
 ) (sites []string, err error) {
-	places := v.places(about)
+	places := v.places(c)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
 		for _, at := range places {
-			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(about.Kind) &&
+			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(c.Kind) &&
 				!it.Value[s.id()].Before(s.added(at)) {
 				sites = append(sites, it.Origin.String())
 			}

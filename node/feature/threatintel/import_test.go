@@ -52,11 +52,11 @@ func TestAFeedWithABadLineAddsAndRemovesNothing(t *testing.T) {
 
 func TestAPreviewShowsColumnsToMap(t *testing.T) {
 	s := newSite(t)
-	in := Import{Source: "cert", Content: []byte("单位,对端\n某局,bad.example\n"), Trial: true}
+	in := Import{Source: "cert", Content: []byte("单位,对端\n某局,bad.example\n"), DryRun: true}
 	if u := must(s.Import(t.Context(), in)); u.Refusal == "" || len(u.Table.Columns) != 2 || len(u.Table.Fields) == 0 {
 		t.Errorf("%+v", u)
 	}
-	in.Trial = false
+	in.DryRun = false
 	if _, err := s.Import(t.Context(), in); !errors.Is(err, docstore.ErrInvalid) {
 		t.Error(err)
 	}

@@ -31,13 +31,13 @@ const (
 // many. If the source's networks exceed the coverage limit, it drops the new wide networks, and then all new ones if
 // that is not enough.
 func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
-	var fresh []*claim.Claim
+	var delivered []*claim.Claim
 	for i := range w.claims {
 		if c := &w.claims[i]; isMaliciousNetwork(c) && latest[c.Key()] == c {
-			fresh = append(fresh, c)
+			delivered = append(delivered, c)
 		}
 	}
-	if len(fresh) == 0 {
+	if len(delivered) == 0 {
 		return
 	}
 	listed := w.listedNetworks(latest)
@@ -46,7 +46,7 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 		cover[p.Addr().Is4()] += coverageShare(p)
 	}
 	added := map[*claim.Claim]netip.Prefix{}
-	for _, c := range fresh {
+	for _, c := range delivered {
 		if p := parseNetwork(c.Value); !listed[p] {
 			added[c] = p
 			cover[p.Addr().Is4()] += coverageShare(p)
@@ -54,7 +54,7 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	}
 	for _, wideOnly := range []bool{true, false} {
 		over := map[bool]bool{true: cover[true] > 1, false: cover[false] > 1}
-		for _, c := range fresh {
+		for _, c := range delivered {
 			p, isAdded := added[c]
 			v4 := p.Addr().Is4()
 			if !isAdded || !over[v4] || wideOnly && (v4 && p.Bits() > wideBits4 || p.Bits() > wideBits6) {
@@ -94,7 +94,7 @@ func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix
 				continue
 			}
 			c.Value = w.value(at)
-			if now := latest[c.Key()]; c.Value != "" && (now == nil || isMaliciousNetwork(now)) {
+			if current := latest[c.Key()]; c.Value != "" && (current == nil || isMaliciousNetwork(current)) {
 				listed[parseNetwork(c.Value)] = true
 			}
 		}
@@ -180,7 +180,7 @@ func (w *writer) alertIfSuppressed(source string) {
 	if w.dryRun || len(w.claims) < minValuesForRatio || w.suppressed <= len(w.claims)/2 {
 		return
 	}
-	w.l.cfg.Raise(&alert.Alert{
+	w.svc.cfg.Raise(&alert.Alert{
 		Detector: alert.Collection,
 		Rule:     "intel-source-suppressed",
 		Class:    "Intelligence source suppressed",

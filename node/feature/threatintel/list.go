@@ -132,7 +132,7 @@ type Row struct {
 type Page struct {
 	Census
 	Today   int   `json:"today" doc:"values met today"`
-	Met     int   `json:"met" doc:"values met at any time"`
+	Sighted int   `json:"met" doc:"values met at any time"`
 	Blocked int   `json:"blocked" doc:"values that a block list names, or that were met and lie in a blocked network"`
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
@@ -165,7 +165,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	now := svc.cfg.Docs.Clock.Now()
 	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
 		map[string]bool{}
-	p.Met = len(known)
+	p.Sighted = len(known)
 	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
 		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
 			known = append(known, Row{Entry: *e})

@@ -27,7 +27,7 @@ func (svc *Service) refresh() error {
 	svc.loadMu.Lock()
 	defer svc.loadMu.Unlock()
 	sources, sourcesChange, sourcesErr := svc.sources.Read()
-	notes, notesChange, entriesErr := svc.manualEntries.Read()
+	manualEntries, manualChange, entriesErr := svc.manualEntries.Read()
 	adopted, adoptedChange, adoptedErr := svc.adopted()
 	documents, err := svc.policyStates(DocumentKind)
 	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil {
@@ -35,7 +35,7 @@ func (svc *Service) refresh() error {
 	}
 	old := svc.view.Load()
 	v := &view{
-		versionKey:  fmt.Sprint(sourcesChange, notesChange, adoptedChange, versionKeyOf(documents)),
+		versionKey:  fmt.Sprint(sourcesChange, manualChange, adoptedChange, versionKeyOf(documents)),
 		replaced:    make(chan struct{}),
 		manualGuard: guard.Guard{Private: true},
 	}
@@ -46,7 +46,7 @@ func (svc *Service) refresh() error {
 		}) {
 		return nil
 	}
-	for _, s := range append(ownCatalogueSources(sources, notes), adoptedCatalogueSources(adopted)...) {
+	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		v.add(svc.loadSource(old, v, svc.cfg.Site, s))
 	}
 	for _, s := range sources {
@@ -138,10 +138,10 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 		s.loadError = "its parts have not all come yet"
 	}
 	s.Parts = before.Parts
-	s.Notes = before.Notes
+	s.InlineClaims = before.InlineClaims
 	if s.Kind != before.Kind || svc.loadTables(s, before, svc.cfg.BytesMax-v.bytes) != nil {
 		s.Parts = nil
-		s.Notes = nil
+		s.InlineClaims = nil
 		s.tables = nil
 	}
 	return s
@@ -162,7 +162,7 @@ func (svc *Service) loadTables(s, before *source, freeBytes int) error {
 	}
 	get := svc.parts.get
 	if s.Kind == claim.ManualSource {
-		body, _ := packNotes(s.Notes)
+		body, _ := packClaims(s.InlineClaims)
 		s.Parts = []part{{Ref: refOf(body)}}
 		get = func(blob.Ref) ([]byte, error) { return body, nil }
 	}

@@ -85,7 +85,7 @@ type Details struct {
 	Hunted    []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
 	Blocks    []Block    `json:"blocks,omitempty"`
 	Search    string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
-	Kin       []string   `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
+	Related   []string   `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
 
 const maxRelated = 12
@@ -118,8 +118,8 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 		neighbour, _ := netip.ParseAddr(other.Value)
 		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor ||
 			address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
-		if related && other.Key != e.Key && len(d.Kin) < maxRelated {
-			d.Kin = append(d.Kin, other.Key)
+		if related && other.Key != e.Key && len(d.Related) < maxRelated {
+			d.Related = append(d.Related, other.Key)
 		}
 	}
 	d.Hunted, err = svc.huntedSites(v, &parsed, within)
@@ -133,20 +133,20 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
-	x := parsed.Observable()
+	observable := parsed.Observable()
 	v := svc.view.Load()
-	if host := x.Host(); host != "" {
-		x, _ = threat.ParseObservable("", host)
+	if host := observable.Host(); host != "" {
+		observable, _ = threat.ParseObservable("", host)
 	}
-	reason := cmp.Or(svc.ownAssetsGuard().Check(x), svc.ownedBelowGuard().Check(x), v.manualGuard.Check(x),
-		new(guard.Guard).Check(x))
+	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable), v.manualGuard.Check(observable),
+		new(guard.Guard).Check(observable))
 	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool {
 		return e.TLP == claim.Red || e.TLP == claim.Strict
 	}) {
 		reason = "marked as not to be passed on"
 	}
 	if reason != "" {
-		return nil, docstore.Invalidf("%.200s is %s: it is not looked up externally", x.Value, reason)
+		return nil, docstore.Invalidf("%.200s is %s: it is not looked up externally", observable.Value, reason)
 	}
 	sources, err := svc.sources.All()
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sources)), func(name string) bool {
@@ -155,7 +155,7 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	answers := make([]reputation.Answer, len(names))
 	var asking task.Group
 	for i, name := range names {
-		asking.Go(func() { answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, x) })
+		asking.Go(func() { answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, observable) })
 	}
 	asking.Wait()
 	return answers, err

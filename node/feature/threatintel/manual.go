@@ -46,13 +46,13 @@ type Decision struct {
 // hashKey returns a hash of an indicator's key, for use where names are stored unencrypted.
 func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
 
-func packNotes(notes []datedClaim) (body []byte, complete bool) {
-	claims := make([]claim.Claim, len(notes))
-	for i := range notes {
-		claims[i] = notes[i].Claim
+func packClaims(dated []datedClaim) (body []byte, complete bool) {
+	claims := make([]claim.Claim, len(dated))
+	for i := range dated {
+		claims[i] = dated[i].Claim
 	}
 	body, taken := index.Pack(claims)
-	return body, taken == len(notes)
+	return body, taken == len(dated)
 }
 
 // Decide stores a decision, and returns the key of its entry.
@@ -67,23 +67,23 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 	d.Benign = d.Act == Dismiss
 	d.Seen = time.Now().UTC().Truncate(time.Microsecond)
 	return d.Key(), docstore.Retry(func() error {
-		notes, err := svc.manualEntries.All()
+		entries, err := svc.manualEntries.All()
 		if err != nil {
 			return err
 		}
-		n := *cmp.Or(notes[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
-		n.Statement.Claim, err = svc.applyDecision(d, n.Statement.Claim)
+		entry := *cmp.Or(entries[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
+		entry.Statement.Claim, err = svc.applyDecision(d, entry.Statement.Claim)
 		if err != nil {
 			return err
 		}
-		if err := n.updateSharing(d); err != nil {
+		if err := entry.updateSharing(d); err != nil {
 			return err
 		}
-		n.Statement.Added = d.Seen
+		entry.Statement.Added = d.Seen
 		var oldestExpired *manualEntry
-		for _, other := range notes {
-			if !other.Statement.Added.Before(n.Statement.Added) {
-				n.Statement.Added = other.Statement.Added.Add(time.Microsecond)
+		for _, other := range entries {
+			if !other.Statement.Added.Before(entry.Statement.Added) {
+				entry.Statement.Added = other.Statement.Added.Add(time.Microsecond)
 			}
 			if other.Statement.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
 				(oldestExpired == nil || other.Statement.Added.Before(oldestExpired.Statement.Added)) {
@@ -91,24 +91,24 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			}
 		}
 		var changes []docstore.Change
-		if len(notes) == maxManualEntries && n.Version == 0 && oldestExpired != nil {
+		if len(entries) == maxManualEntries && entry.Version == 0 && oldestExpired != nil {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
 		// the audit log is unencrypted, and is replicated upward
-		if n.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" {
-			object = "indicator #" + n.ID[:8]
+		if entry.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" {
+			object = "indicator #" + entry.ID[:8]
 		}
-		what := map[string]string{
+		action := map[string]string{
 			Add:      "added",
 			Tag:      "tagged",
 			Dismiss:  "dismissed as harmless",
 			Withdraw: "withdrawn",
 		}[d.Act]
 		if d.Share {
-			what = "added and shared"
+			action = "added and shared"
 		}
-		return svc.commit(ctx, object, what, append(changes, svc.manualEntries.Put(&n))...)
+		return svc.commit(ctx, object, action, append(changes, svc.manualEntries.Put(&entry))...)
 	})
 }
 
@@ -117,7 +117,7 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	v := svc.view.Load()
 	exists := before.Value != "" && !before.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
-	_, fits := packNotes(append(slices.Clip(manual.Notes), datedClaim{Claim: d.Claim}, datedClaim{}))
+	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, before.TLP)
 	switch reason := v.manualGuard.Check(d.Observable()); {
 	case d.Act == Withdraw && exists:

@@ -76,24 +76,24 @@ func (d *sourceDoc) markShared(claims int) error {
 // is no such entry or mark.
 func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 	return docstore.Retry(func() error {
-		notes, err := svc.manualEntries.All()
+		entries, err := svc.manualEntries.All()
 		if err != nil {
 			return err
 		}
-		old := notes[hashKey(key)]
+		old := entries[hashKey(key)]
 		if old == nil || old.Statement.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
-		n, what := *old, "no longer shared"
-		n.Shared = (time.Time{})
+		entry, action := *old, "no longer shared"
+		entry.Shared = (time.Time{})
 		if shared {
-			what = "shared"
-			err = n.updateSharing(Decision{Share: true, Claim: claim.Claim{Seen: time.Now().UTC()}})
+			action = "shared"
+			err = entry.updateSharing(Decision{Share: true, Claim: claim.Claim{Seen: time.Now().UTC()}})
 		}
 		if err != nil {
 			return err
 		}
-		return svc.commit(ctx, fmt.Sprintf("indicator %.200s", key), what, svc.manualEntries.Put(&n))
+		return svc.commit(ctx, fmt.Sprintf("indicator %.200s", key), action, svc.manualEntries.Put(&entry))
 	})
 }
 
@@ -104,16 +104,16 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 		if err != nil {
 			return err
 		}
-		c, what := *old, "no longer shared"
-		c.Shared = false
+		doc, action := *old, "no longer shared"
+		doc.Shared = false
 		if shared {
-			what = "shared"
-			err = c.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
+			action = "shared"
+			err = doc.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
 		}
 		if err != nil {
 			return err
 		}
-		return svc.commit(ctx, "intelligence source "+name, what, svc.sources.Put(&c))
+		return svc.commit(ctx, "intelligence source "+name, action, svc.sources.Put(&doc))
 	})
 }
 
@@ -121,7 +121,7 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 // lists the marked sources that this node cannot currently read.
 func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 	err = svc.refresh()
-	notes, entriesErr := svc.manualEntries.All()
+	entries, entriesErr := svc.manualEntries.All()
 	sources, sourcesErr := svc.sources.All()
 	if err = errors.Join(err, entriesErr, sourcesErr); err != nil {
 		return nil, nil, err
@@ -136,7 +136,7 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 		}
 		return len(list) <= MarkedMax
 	}
-	marked := slices.DeleteFunc(slices.Collect(maps.Values(notes)), func(n *manualEntry) bool {
+	marked := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(n *manualEntry) bool {
 		return n.Shared.IsZero()
 	})
 	slices.SortFunc(marked, func(a, b *manualEntry) int {
@@ -155,7 +155,7 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true
 			}
-			d.Seen = cmp.Or(d.Seen, s.Heard).Truncate(claim.Day)
+			d.Seen = cmp.Or(d.Seen, s.LastUpdate).Truncate(claim.Day)
 			d.Confidence = d.Confidence * s.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
 		}) != nil {

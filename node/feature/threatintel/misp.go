@@ -89,28 +89,28 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 // pollMISP fetches the events that are new or changed. A missing or broken event does not stop the others, and is
 // retried at the next pull.
 func (d *delivery) pollMISP(
-	ctx context.Context, from *client.Client, c *sourceDoc, handle func([]byte) (bool, error),
+	ctx context.Context, session *client.Client, doc *sourceDoc, handle func([]byte) (bool, error),
 ) error {
-	folder := strings.TrimSuffix(strings.TrimSuffix(c.URL, "manifest.json"), "/") + "/"
-	body, _, err := from.Get(ctx, folder+"manifest.json", "")
+	folder := strings.TrimSuffix(strings.TrimSuffix(doc.URL, "manifest.json"), "/") + "/"
+	body, _, err := session.Get(ctx, folder+"manifest.json", "")
 	events, errManifest := parseManifest(body)
 	if err = cmp.Or(err, errManifest); err != nil {
 		return fmt.Errorf("read the manifest: %w", err)
 	}
-	if c.Cursor == "" {
-		c.Events = mispEvents{}
+	if doc.Cursor == "" {
+		doc.Events = mispEvents{}
 	}
-	unread, cursor, now := c.Events.unread(events), c.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
+	unread, cursor, now := doc.Events.unread(events), doc.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
 	// Events after the cursor come first, so that broken ones cannot use up every pull.
-	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
+	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
 	})
 	// an older release stored only the cursor; reread everything in order, to get the events that it missed
-	if c.Events.Digests == nil {
-		late = 0
+	if doc.Events.Digests == nil {
+		firstAfterCursor = 0
 	}
-	for _, e := range slices.Concat(unread[late:], unread[:late]) {
-		body, _, err := from.Get(ctx, folder+url.PathEscape(e.id)+".json", "")
+	for _, e := range slices.Concat(unread[firstAfterCursor:], unread[:firstAfterCursor]) {
+		body, _, err := session.Get(ctx, folder+url.PathEscape(e.id)+".json", "")
 		enough := false
 		if err == nil {
 			enough, err = handle(body)
@@ -123,12 +123,12 @@ func (d *delivery) pollMISP(
 		}
 		d.late = d.late || e.read && e.sortKey <= cursor
 		if e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
-			c.Cursor = max(c.Cursor, e.sortKey)
+			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}
 		if enough {
 			break
 		}
 	}
-	c.Events = c.Events.updated(events)
+	doc.Events = doc.Events.updated(events)
 	return nil
 }

@@ -72,7 +72,7 @@ func (v *view) affectedProducts() map[string]time.Time {
 		}
 	}
 	for _, s := range v.sources {
-		for _, d := range s.Notes {
+		for _, d := range s.InlineClaims {
 			addProducts(d.Platform, d.Seen)
 		}
 		for i, t := range s.tables {

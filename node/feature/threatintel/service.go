@@ -73,9 +73,9 @@ type Service struct {
 }
 
 // Open loads and activates the intelligence that this node already has, so that it applies from the first packet.
-func Open(cfg Config) (l *Service, err error) {
+func Open(cfg Config) (svc *Service, err error) {
 	cfg.BytesMax = min(cmp.Or(cfg.BytesMax, bytesMax), bytesMax)
-	l = &Service{
+	svc = &Service{
 		cfg: cfg, seed: maphash.MakeSeed(), parts: partStore{cfg.Dir, cfg.Docs.Sealer},
 		sources:       docstore.Open[*sourceDoc](cfg.Docs, "sources of intelligence", sourcesMax),
 		manualEntries: docstore.Open[*manualEntry](cfg.Docs, "indicators entered by hand", maxManualEntries),
@@ -85,16 +85,16 @@ func Open(cfg Config) (l *Service, err error) {
 			MaxKeysPerOrigin: 128,
 		}),
 	}
-	l.view.Store(&view{index: index.New(l.seed, nil), replaced: make(chan struct{})})
-	l.sightings, err = openSightings(cfg)
+	svc.view.Store(&view{index: index.New(svc.seed, nil), replaced: make(chan struct{})})
+	svc.sightings, err = openSightings(cfg)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.refresh(); err != nil {
+	if err := svc.refresh(); err != nil {
 		cfg.Logger.Error("the intelligence store cannot be read: the node starts without it and will retry",
 			"error", err)
 	}
-	return l, nil
+	return svc, nil
 }
 
 // Run runs the background tasks until ctx ends. It starts them only once the site has some intelligence.
@@ -120,7 +120,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	})
 	for ctx.Err() == nil {
 		sources := svc.sources.Watch()
-		notes := svc.manualEntries.Watch()
+		manualEntries := svc.manualEntries.Watch()
 		documents := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
 		moved := svc.cfg.Tree.Changed()
 		adopted := svc.watchAdopted()
@@ -135,7 +135,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case <-sources:
-		case <-notes:
+		case <-manualEntries:
 		case <-adopted:
 		case <-documents:
 		case <-moved:
@@ -182,8 +182,8 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 }
 
 // commit returns when the change is in force on this node.
-func (svc *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
-	if err := svc.cfg.Docs.Commit(ctx, object, what, changes...); err != nil {
+func (svc *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
+	if err := svc.cfg.Docs.Commit(ctx, object, action, changes...); err != nil {
 		return err
 	}
 	return svc.refresh()

@@ -50,7 +50,7 @@ func (svc *Service) Objects(
 			e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
 			return ctx.Err() == nil
 		}
-		d.Seen = cmp.Or(d.Seen, v.sources[i].Heard)
+		d.Seen = cmp.Or(d.Seen, v.sources[i].LastUpdate)
 		return ctx.Err() == nil && yield(d.Object(v.sources[i].id(), d.Added), d.Added)
 	}), ctx.Err())
 }

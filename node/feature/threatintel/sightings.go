@@ -108,7 +108,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 }
 
 // updateIndex applies a change from the observation store. An empty t means that the item was deleted.
-func (s *sightings) updateIndex(at sightingKey, t nodeSighting) {
+func (s *sightings) updateIndex(at sightingKey, sighting nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.byKey[s.keys[at]], at)
@@ -116,14 +116,14 @@ func (s *sightings) updateIndex(at sightingKey, t nodeSighting) {
 		delete(s.byKey, s.keys[at])
 	}
 	delete(s.keys, at)
-	if t.Key == "" || len(t.Key) > 5000 {
+	if sighting.Key == "" || len(sighting.Key) > 5000 {
 		return
 	}
-	if s.byKey[t.Key] == nil {
-		s.byKey[t.Key] = map[sightingKey]nodeSighting{}
+	if s.byKey[sighting.Key] == nil {
+		s.byKey[sighting.Key] = map[sightingKey]nodeSighting{}
 	}
-	t.Site = at.origin.String()
-	s.byKey[t.Key][at], s.keys[at] = t, t.Key
+	sighting.Site = at.origin.String()
+	s.byKey[sighting.Key][at], s.keys[at] = sighting, sighting.Key
 }
 
 func (s *sightings) hit(e *Entry, at time.Time) {
@@ -133,14 +133,14 @@ func (s *sightings) hit(e *Entry, at time.Time) {
 func (s *sightings) record(e *Entry, seen Sighting) {
 	s.pendingMu.Lock()
 	defer s.pendingMu.Unlock()
-	t, known := s.pending[e.Key]
+	sighting, known := s.pending[e.Key]
 	if !known && len(s.pending) == sightingsMax {
 		s.lost.Add(1)
 		return
 	}
-	t.add(seen)
-	t.Key, t.private = e.Key, e.isPrivate() || e.Kind == "email"
-	s.pending[e.Key] = t
+	sighting.add(seen)
+	sighting.Key, sighting.private = e.Key, e.isPrivate() || e.Kind == "email"
+	s.pending[e.Key] = sighting
 	select {
 	case s.wake <- struct{}{}:
 	default:
@@ -171,13 +171,13 @@ func (s *sightings) flush() {
 	s.pendingMu.Unlock()
 	batches := map[bool]map[string]nodeSighting{false: {}, true: {}}
 	s.mu.Lock()
-	for key, t := range pending {
+	for key, sighting := range pending {
 		name := hashKey(key) + "/" + s.cfg.Node
-		sum := s.byKey[key][sightingKey{s.cfg.Site, name, t.private}].current()
-		stored := max(sum.Stored, t.Stored) // a second hunt finds the same events, so do not add them
-		sum.add(t.Sighting)
+		sum := s.byKey[key][sightingKey{s.cfg.Site, name, sighting.private}].current()
+		stored := max(sum.Stored, sighting.Stored) // a second hunt finds the same events, so do not add them
+		sum.add(sighting.Sighting)
 		sum.Stored = stored
-		batches[t.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
+		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
 	}
 	s.mu.Unlock()
 	for private, batch := range batches {
@@ -216,9 +216,9 @@ func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighti
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sites := map[identity.Site]Sighting{}
-	for at, t := range s.byKey[key] {
+	for at, sighting := range s.byKey[key] {
 		if sum := sites[at.origin]; within(at.origin) {
-			sum.add(t.current())
+			sum.add(sighting.current())
 			sites[at.origin] = sum
 		}
 	}

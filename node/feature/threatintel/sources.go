@@ -90,31 +90,31 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
 	}
 	return docstore.Retry(func() error {
-		c, err := svc.sourceDocOrNew(s.Name)
+		doc, err := svc.sourceDocOrNew(s.Name)
 		if err != nil {
 			return err
 		}
 		s := s
-		s.Kind = cmp.Or(s.Kind, c.Kind)
-		s.Trust = cmp.Or(s.Trust, c.Trust)
-		s.Hours = cmp.Or(s.Hours, c.Hours, defaultPullHours)
-		if s.URL == "" && c.URL != "" {
-			c.Secret = cmp.Or(s.Secret, c.Secret)
-			s.Endpoint = c.Endpoint
+		s.Kind = cmp.Or(s.Kind, doc.Kind)
+		s.Trust = cmp.Or(s.Trust, doc.Trust)
+		s.Hours = cmp.Or(s.Hours, doc.Hours, defaultPullHours)
+		if s.URL == "" && doc.URL != "" {
+			doc.Secret = cmp.Or(s.Secret, doc.Secret)
+			s.Endpoint = doc.Endpoint
 		}
 		s.URL = cmp.Or(s.URL, reputation.DefaultURL(s.Kind))
-		if s.URL != c.URL {
-			c.Cursor = ""
+		if s.URL != doc.URL {
+			doc.Cursor = ""
 		}
-		if c.Kind != "" && c.Kind != s.Kind {
-			return docstore.Invalidf("%s is of the kind %s: remove it first", s.Name, c.Kind)
+		if doc.Kind != "" && doc.Kind != s.Kind {
+			return docstore.Invalidf("%s is of the kind %s: remove it first", s.Name, doc.Kind)
 		}
 		if err := s.check(); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
-		c.Source, c.LastAttempt = s, time.Time{}
+		doc.Source, doc.LastAttempt = s, time.Time{}
 		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust),
-			svc.sources.Put(&c))
+			svc.sources.Put(&doc))
 	})
 }
 
@@ -138,11 +138,11 @@ func (s *Source) check() error {
 
 // RemoveSource removes a source and all its claims.
 func (svc *Service) RemoveSource(ctx context.Context, name string) error {
-	c, err := svc.sources.Get(name)
+	doc, err := svc.sources.Get(name)
 	if err != nil {
 		return err
 	}
-	return svc.commit(ctx, "intelligence source "+name, "removed", svc.sources.Remove(c))
+	return svc.commit(ctx, "intelligence source "+name, "removed", svc.sources.Remove(doc))
 }
 
 // Undo reverts the last update of a source. A second Undo restores the update.
@@ -151,24 +151,24 @@ func (svc *Service) Undo(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	c := *old
-	c.Parts, c.PreviousParts, c.Last = c.PreviousParts, c.Parts, nil
-	return svc.commit(ctx, "intelligence source "+name, "last update taken back", svc.sources.Put(&c))
+	doc := *old
+	doc.Parts, doc.PreviousParts, doc.Last = doc.PreviousParts, doc.Parts, nil
+	return svc.commit(ctx, "intelligence source "+name, "last update taken back", svc.sources.Put(&doc))
 }
 
 // SourceState is a source without its secrets, and with its status.
 type SourceState struct {
 	Source
-	Site   string    `json:"site"`
-	Mine   bool      `json:"mine,omitempty" doc:"of this site"`
-	Claims int       `json:"claims" doc:"that have not expired"`
-	Parts  int       `json:"parts"`
-	Bytes  int64     `json:"bytes"`
-	Heard  time.Time `json:"heard,omitzero" doc:"its last update"`
-	Silent bool      `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
-	Error  string    `json:"error,omitempty"`
-	Last   *Update   `json:"last,omitempty"`
-	Shared bool      `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
+	Site       string    `json:"site"`
+	Mine       bool      `json:"mine,omitempty" doc:"of this site"`
+	Claims     int       `json:"claims" doc:"that have not expired"`
+	Parts      int       `json:"parts"`
+	Bytes      int64     `json:"bytes"`
+	LastUpdate time.Time `json:"heard,omitzero" doc:"its last update"`
+	Silent     bool      `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
+	Error      string    `json:"error,omitempty"`
+	Last       *Update   `json:"last,omitempty"`
+	Shared     bool      `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
 }
 
 // Sources lists the sources of this site, followed by those of the sites above.
@@ -176,27 +176,27 @@ func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
 	v, list := svc.view.Load(), []SourceState{}
 	for _, s := range v.sources {
-		c := &sourceDoc{
+		doc := &sourceDoc{
 			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own},
-			LastUpdate: s.Heard,
+			LastUpdate: s.LastUpdate,
 			Since:      time.Now(),
 		}
 		if s.site == svc.cfg.Site {
-			c = cmp.Or(docs[s.Name], c)
+			doc = cmp.Or(docs[s.Name], doc)
 		}
 		state := SourceState{
-			Source: c.Source,
-			Site:   s.site.String(),
-			Mine:   s.site == svc.cfg.Site,
-			Claims: svc.cachedCounts(v).bySource[s.id()],
-			Parts:  len(s.wanted),
-			Heard:  cmp.Or(c.LastUpdate, s.newest()),
-			Silent: c.isSilent(svc.cfg.Docs.Clock),
-			Error:  cmp.Or(s.loadError, c.Error),
-			Last:   c.Last,
-			Shared: c.Shared && !c.Private,
+			Source:     doc.Source,
+			Site:       s.site.String(),
+			Mine:       s.site == svc.cfg.Site,
+			Claims:     svc.cachedCounts(v).bySource[s.id()],
+			Parts:      len(s.wanted),
+			LastUpdate: cmp.Or(doc.LastUpdate, s.newest()),
+			Silent:     doc.isSilent(svc.cfg.Docs.Clock),
+			Error:      cmp.Or(s.loadError, doc.Error),
+			Last:       doc.Last,
+			Shared:     doc.Shared && !doc.Private,
 		}
-		state.Endpoint = c.Redacted()
+		state.Endpoint = doc.Redacted()
 		for _, p := range s.wanted {
 			state.Bytes += p.Ref.Size
 		}

@@ -39,7 +39,7 @@ type Import struct {
 	Content []byte `json:"body" doc:"in any format that is read, also packed with gzip"`
 	As      string `json:"as,omitempty" enum:",warninglist,sample" doc:"sample: a malicious file, of which indicators are made"`
 	Replace bool   `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
-	Trial   bool   `json:"trial,omitempty" doc:"only say what would become of it"`
+	DryRun  bool   `json:"trial,omitempty" doc:"only say what would become of it"`
 	Share   bool   `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
 
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
@@ -83,11 +83,11 @@ type delivery struct {
 func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
-	c, err := svc.sourceDocOrNew(in.Source)
+	doc, err := svc.sourceDocOrNew(in.Source)
 	if err != nil {
 		return Update{}, err
 	}
-	d := &delivery{format: in.As, complete: in.Replace, dryRun: in.Trial}
+	d := &delivery{format: in.As, complete: in.Replace, dryRun: in.DryRun}
 	kind := KindFile
 	switch in.As {
 	case KindWarnings:
@@ -104,7 +104,7 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	default:
 		d.claims = claim.Extract(in.File, in.Content, &d.losses)
 	}
-	if err != nil && in.Trial && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
+	if err != nil && in.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
 		u := d.newUpdate()
 		u.Losses = d.losses.List()
 		u.Refusal = err.Error()
@@ -113,19 +113,19 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	if err != nil {
 		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(in.File, "the file"), err)
 	}
-	c.Kind = cmp.Or(c.Kind, kind)
-	if c.Kind != kind {
-		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", c.Name, c.Kind)
+	doc.Kind = cmp.Or(doc.Kind, kind)
+	if doc.Kind != kind {
+		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", doc.Name, doc.Kind)
 	}
 	if in.Share {
-		if err := c.markShared(len(d.claims)); err != nil {
+		if err := doc.markShared(len(d.claims)); err != nil {
 			return Update{}, err
 		}
 	}
 	for i := range d.claims {
 		d.claims[i].Seen = time.Time{}
 	}
-	return svc.update(ctx, c, d)
+	return svc.update(ctx, doc, d)
 }
 
 func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) error {
@@ -148,57 +148,57 @@ func (d *delivery) newUpdate() Update {
 }
 
 // update writes the changes in a delivery as new parts, and commits the source's document that lists them.
-func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Update, error) {
+func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Update, error) {
 	if err := svc.refresh(); err != nil {
 		return Update{}, err
 	}
-	d.incomplete = d.incomplete || c.More // the rest comes with the next pull
+	d.incomplete = d.incomplete || doc.More // the rest comes with the next pull
 	w := &writer{
-		l:        svc,
+		svc:      svc,
 		reader:   svc.reader(svc.view.Load()),
 		delivery: d,
 		update:   d.newUpdate(),
 		now:      time.Now().UTC().Truncate(time.Microsecond),
 	}
-	w.sourceIndex, w.old = w.source(svc.cfg.Site, c.Name)
+	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
 	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{
 		w.now, w.old.newest().Add(time.Microsecond),
 	}, time.Time.Compare)
 	var err error
 	switch {
-	case c.Kind == KindWarnings:
-		err = w.writeList(c.Name)
-	case sameParts(w.old.Parts, c.Parts):
+	case doc.Kind == KindWarnings:
+		err = w.writeList(doc.Name)
+	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
 	case d.complete:
 		w.sourceIndex, w.old = -1, &source{}
 		err = w.writeClaims()
 	default:
 		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged,
-			c.Name, w.old.loadError)
+			doc.Name, w.old.loadError)
 	}
-	w.alertIfSuppressed(c.Name)
+	w.alertIfSuppressed(doc.Name)
 	u := w.update
 	u.Losses = d.losses.List()
 	if err != nil || d.dryRun {
 		return u, err
 	}
-	if !sameParts(c.Parts, w.written) {
-		c.Parts, c.PreviousParts = w.written, c.Parts
+	if !sameParts(doc.Parts, w.written) {
+		doc.Parts, doc.PreviousParts = w.written, doc.Parts
 	}
 	brief := u
 	brief.Faults, brief.Table = nil, nil
 	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
-	c.LastUpdate, c.LastAttempt, c.Error, c.Last = w.now, w.now, "", &brief
-	return u, svc.commit(ctx, "intelligence source "+c.Name,
-		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&c))
+	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.Last = w.now, w.now, "", &brief
+	return u, svc.commit(ctx, "intelligence source "+doc.Name,
+		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }
 
 // writer writes the next parts of one source.
 type writer struct {
 	*reader
 	*delivery
-	l           *Service
+	svc         *Service
 	old         *source
 	sourceIndex int // index of old in the view's sources
 	now         time.Time
@@ -248,7 +248,7 @@ func (w *writer) writeClaims() error {
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
 				if d.Seen.IsZero() { // otherwise it would stay fresh as long as the feed has one bad line
-					d.Seen = cmp.Or(w.old.Heard, w.now)
+					d.Seen = cmp.Or(w.old.LastUpdate, w.now)
 					difference = append(difference, d.Claim)
 				}
 			default:
@@ -304,7 +304,7 @@ func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 // filterClaims returns, by key, the claims that pass the guards. Of two claims about one value, the one with the higher
 // effective confidence is kept.
 func (w *writer) filterClaims() map[string]*claim.Claim {
-	own := w.l.ownAssetsGuard()
+	own := w.svc.ownAssetsGuard()
 	latest := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
@@ -339,7 +339,7 @@ func guardReason(g *guard.Guard, c *claim.Claim) string {
 
 func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
-	return float64(c.Confidence+1) * c.Freshness(w.l.cfg.Docs.Clock.Now())
+	return float64(c.Confidence+1) * c.Freshness(w.svc.cfg.Docs.Clock.Now())
 }
 
 // recordChange counts a claim as new, changed, removed or unchanged, and reports whether it must be written. It also
@@ -377,11 +377,11 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 func (w *writer) compact() error {
 	dead := 0
 	rows := 0
-	keep := 0
+	keptParts := 0
 	for p, t := range w.old.tables {
 		rows += t.Len()
 		if t.Len() > index.PartClaims/4 {
-			keep = p + 1
+			keptParts = p + 1
 		}
 		for row := range t.Len() {
 			if at := (index.Place{
@@ -395,17 +395,17 @@ func (w *writer) compact() error {
 	}
 	rewriteAll := dead > 1000 && dead > rows/2
 	if rewriteAll {
-		keep = 0
-	} else if len(w.written)-keep < maxSmallParts {
+		keptParts = 0
+	} else if len(w.written)-keptParts < maxSmallParts {
 		return nil
 	}
-	for _, t := range w.old.tables[keep:] {
+	for _, t := range w.old.tables[keptParts:] {
 		w.freeBytes += t.Bytes
 	}
-	w.written = w.written[:keep]
+	w.written = w.written[:keptParts]
 	var live []claim.Claim
 	var packErr error
-	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keep].Added.Add(-time.Microsecond), func(d datedClaim) bool {
+	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keptParts].Added.Add(-time.Microsecond), func(d datedClaim) bool {
 		if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
 			live = append(live, d.Claim)
 		}
@@ -420,16 +420,16 @@ func (w *writer) compact() error {
 func (w *writer) writeParts(claims []claim.Claim) error {
 	for len(claims) > 0 {
 		body, taken := index.Pack(claims)
-		t, err := index.Load(w.l.seed, body)
+		t, err := index.Load(w.svc.seed, body)
 		if err != nil {
 			return err
 		}
 		w.freeBytes -= t.Bytes
 		if w.freeBytes < 0 || len(w.written) == partsMax {
 			if w.freeBytes < 0 {
-				w.l.overLimit.Add(1)
+				w.svc.overLimit.Add(1)
 			}
-			return w.l.storeFullError()
+			return w.svc.storeFullError()
 		}
 		if err := w.put(body); err != nil {
 			return err

@@ -22,8 +22,8 @@ type Entry struct {
 	Value string `json:"value"`
 	claim.Profile
 	claim.Standing
-	Why    string        `json:"why,omitempty" doc:"it is held"`
-	Voices []claim.Voice `json:"voices"`
+	HoldReason string        `json:"why,omitempty" doc:"it is held"`
+	Voices     []claim.Voice `json:"voices"`
 
 	AlertOnly bool `json:"alert_only,omitempty" doc:"it rests on the report of one other site: its alerts trigger no automatic response"`
 }
@@ -68,13 +68,13 @@ func (s *source) id() string { return s.site.String() + "/" + s.Name }
 // keeps listing it.
 func (s *source) claim(at index.Place) claim.Claim {
 	c := s.tables[at.Part].Claim(at.Row)
-	c.Seen = cmp.Or(c.Seen, s.Heard)
+	c.Seen = cmp.Or(c.Seen, s.LastUpdate)
 	return c
 }
 
 func (s *source) added(at index.Place) time.Time {
 	if s.Kind == claim.ManualSource {
-		return s.Notes[at.Row].Added
+		return s.InlineClaims[at.Row].Added
 	}
 	return s.Parts[at.Part].Added.Add(time.Duration(at.Row) * time.Microsecond)
 }
@@ -134,8 +134,8 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
 		g = &v.manualGuard
 	}
-	e.Why = g.Check(parsed.Observable())
-	if e.Why != "" && e.InForce() {
+	e.HoldReason = g.Check(parsed.Observable())
+	if e.HoldReason != "" && e.InForce() {
 		e.State = claim.Held
 	}
 	return e
@@ -164,23 +164,23 @@ func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
 // FindAddr implements match.Finder.
 func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	var text [64]byte
-	var x *match.Indicator
-	all := f.view().index
+	var best *match.Indicator
+	idx := f.view().index
 	a = a.Unmap()
-	if all.HasAddr(a) {
-		x = f.Find(match.IP, a.AppendTo(text[:0]))
+	if idx.HasAddr(a) {
+		best = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
-	for _, bits := range all.Lengths(a) {
-		if x != nil && !x.Weak && x.Source != SourceUnconfirmed {
+	for _, bits := range idx.Lengths(a) {
+		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
 		}
 		if wider := f.Find(match.CIDR,
 			netip.PrefixFrom(a,
-				int(bits)).Masked().AppendTo(text[:0])); wider != nil && (x == nil || x.Weak || !wider.Weak) {
-			x = wider
+				int(bits)).Masked().AppendTo(text[:0])); wider != nil && (best == nil || best.Weak || !wider.Weak) {
+			best = wider
 		}
 	}
-	return x
+	return best
 }
 
 // seekerForAll returns a seeker that calls yield for every matching entry, in any state.
@@ -203,7 +203,7 @@ type reader struct {
 func (r *reader) value(at index.Place) string {
 	s := r.sources[at.Source]
 	if s.Kind == claim.ManualSource {
-		return s.Notes[at.Row].Value
+		return s.InlineClaims[at.Row].Value
 	}
 	if t := s.tables[at.Part]; t != r.table && r.err == nil {
 		var body []byte

@@ -37,8 +37,8 @@ func (te Text) reports(list []threatintel.Candidate) string {
 				}
 			}
 			note := evidence(r.Evidence, cmp.Or(r.Description, c.Name))
-			if c.Why != "" {
-				note = te.Message(c.Why) + "; " + note
+			if c.HoldReason != "" {
+				note = te.Message(c.HoldReason) + "; " + note
 			}
 			rows = append(rows, []any{
 				c.Key,

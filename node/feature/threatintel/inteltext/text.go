@@ -125,7 +125,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 	for _, field := range [][2]string{
 		{"indicator", d.Key},
 		{"name", d.Name},
-		{"state", strings.TrimSuffix(te.T(d.State)+": "+te.Message(d.Why), ": ")},
+		{"state", strings.TrimSuffix(te.T(d.State)+": "+te.Message(d.HoldReason), ": ")},
 		{"confidence", fmt.Sprintf("%d, %s", d.Confidence, te.T(fmt.Sprint(d.Grade)))},
 		{"type", te.T(d.Type)},
 		{"stage", d.Stage},
@@ -135,7 +135,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		{"description", d.Description},
 		{"tags", strings.TrimSpace(strings.Join(d.Tags, ", ") + " " + d.TLP)},
 		{"expires", te.formatTime(d.Expires, time.DateOnly)},
-		{"kin", strings.Join(d.Kin, " ")},
+		{"kin", strings.Join(d.Related, " ")},
 	} {
 		out += te.pair(12, field[0], cmp.Or(field[1], "-"))
 	}
@@ -209,7 +209,7 @@ func (te Text) Sources(list []threatintel.SourceState) string {
 			s.Claims,
 			s.Parts,
 			s.Bytes,
-			te.formatTime(s.Heard, time.DateTime),
+			te.formatTime(s.LastUpdate, time.DateTime),
 			note,
 		}
 	}), te.T("no source yet: fengsui intel import FILE, or fengsui intel source set\n"))

@@ -140,8 +140,8 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 		c.AlertOnly = d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
-		c.Why = s.guard(first)
-		if c.Why != "" {
+		c.HoldReason = s.guard(first)
+		if c.HoldReason != "" {
 			c.State = StateHeld
 		}
 	}

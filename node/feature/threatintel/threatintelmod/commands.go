@@ -45,7 +45,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		one.File = filepath.Base(name)
 		stem, _, _ := strings.Cut(strings.ReplaceAll(one.File, " ", "-"), ".")
 		one.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
-		if in.Replace && !in.Trial {
+		if in.Replace && !in.DryRun {
 			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", one.Source,
 				name); err != nil {
 				return err
@@ -67,7 +67,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			if u.Refusal != "" {
 				return accountLines(f.Env, u.Account, u.Table)
 			}
-			return inteltext.For(f.Flags).Update(one.Source, u, in.Trial) + accountLines(f.Env, u.Account, u.Table) +
+			return inteltext.For(f.Flags).Update(one.Source, u, in.DryRun) + accountLines(f.Env, u.Account, u.Table) +
 				LossLines(f.Env, u.Losses)
 		}); err != nil {
 			return err

@@ -126,7 +126,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	f := newIntelFlags(e)
 	f.ForNode()
 	var in threatintel.Import
-	f.BoolVar(&in.Trial, "dry-run", false, "")
+	f.BoolVar(&in.DryRun, "dry-run", false, "")
 	f.BoolVar(&in.Share, "share", false, "")
 	f.BoolVar(&in.Replace, "replace", false, "")
 	f.StringVar(&in.Source, "source", "", "")
@@ -135,7 +135,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	in.Columns = f.columns
-	if !in.Trial || in.Source != "" || in.As != "" {
+	if !in.DryRun || in.Source != "" || in.As != "" {
 		return f.importIntoNode(ctx, in)
 	}
 	c, readings, err := f.read(ctx)

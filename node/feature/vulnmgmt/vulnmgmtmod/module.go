@@ -169,7 +169,7 @@ func (m *Module) rescan(ctx context.Context, a netip.Addr, ports []uint16) error
 // that name the site's own assets are suppressed.
 func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	for _, e := range m.intel.Service.Lookup(host) {
-		if e.Value == host && (e.InForce() || e.Why != "") {
+		if e.Value == host && (e.InForce() || e.HoldReason != "") {
 			return e.Name, true
 		}
 	}
