@@ -43,7 +43,8 @@ type Evidence struct {
 
 // Report is one site's report of a Candidate.
 type Report struct {
-	Origin      identity.Site `json:"origin" doc:"its signature was verified at this site"`
+	Origin identity.Site `json:"origin" doc:"its signature was verified at this site"`
+	// Via is the direct child that is responsible for Origin, or this site.
 	Via         identity.Site `json:"via" doc:"the direct child that answers for the origin, or this site"`
 	Confidence  int           `json:"confidence"`
 	Description string        `json:"description,omitempty"`
@@ -56,14 +57,17 @@ type Candidate struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 	claim.Profile
-	State       string     `json:"state" enum:"new,adopted,rejected,held"`
-	HoldReason  string     `json:"why,omitempty" doc:"a guard holds it"`
-	By          string     `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
-	Rule        string     `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
-	AlertOnly   bool       `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
-	Independent int        `json:"independent" doc:"how many of this site and its direct children have reported it"`
-	Reports     []Report   `json:"reports" doc:"the first first"`
-	Sightings   []Sighting `json:"sightings,omitempty"`
+	State string `json:"state" enum:"new,adopted,rejected,held"`
+	// HoldReason says why a guard holds the candidate back as a likely false positive.
+	HoldReason string `json:"why,omitempty" doc:"a guard holds it"`
+	By         string `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
+	// Rule is the automatic rule that adopted the candidate, if any.
+	Rule        string `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
+	AlertOnly   bool   `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
+	Independent int    `json:"independent" doc:"how many of this site and its direct children have reported it"`
+	// Reports lists the reports, the earliest first.
+	Reports   []Report   `json:"reports" doc:"the first first"`
+	Sightings []Sighting `json:"sightings,omitempty"`
 }
 
 func (svc *Service) adopted() ([]Adopted, uint64, error) {
@@ -99,7 +103,7 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 
 // weighUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
 // the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
-// severity.
+// severity. A Voice is one source's claim about the entry's value.
 func (e *Entry) weighUnconfirmed(now time.Time) {
 	unconfirmed := func(v claim.Voice) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.Voices, unconfirmed) {

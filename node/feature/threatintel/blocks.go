@@ -11,12 +11,14 @@ import (
 
 // Block is a line of a block list that covers an indicator. This package blocks nothing itself.
 type Block struct {
-	Issuer  string    `json:"issuer"`
-	List    string    `json:"list"`
-	Version uint64    `json:"version"`
+	Issuer  string `json:"issuer"`
+	List    string `json:"list"`
+	Version uint64 `json:"version"`
+	// Issued is when this version of the list was issued.
 	Issued  time.Time `json:"issued" doc:"that version"`
 	Network string    `json:"network"`
-	Site    string    `json:"site,omitempty" doc:"the one for which the line is"`
+	// Site is set if the line applies only at that site.
+	Site string `json:"site,omitempty" doc:"the one for which the line is"`
 }
 
 type blockLines map[netip.Prefix][]Block
@@ -30,6 +32,7 @@ type blockCache struct {
 	lines   blockLines
 }
 
+// parseNetwork parses an address or a network. It returns an invalid prefix for any other text.
 func parseNetwork(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())
@@ -72,6 +75,7 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 	return lines, nil
 }
 
+// matching returns the lines whose networks contain the entry's address or network.
 func (b blockLines) matching(e *Entry) (found []Block) {
 	p := parseNetwork(e.Value)
 	if socket, err := netip.ParseAddrPort(e.Value); err == nil {

@@ -25,7 +25,7 @@ const (
 )
 
 // catalogueSource is a source as it is distributed to the sites below, without its URL and credentials. A catalogue is
-// a gzipped JSON list of these. Heard is the time of the source's last update.
+// a gzipped JSON list of these. Own lists the names and networks that are never indicators.
 type catalogueSource struct {
 	Name         string       `json:"name"`
 	Kind         string       `json:"kind"`
@@ -33,10 +33,10 @@ type catalogueSource struct {
 	LastUpdate   time.Time    `json:"heard,omitzero"`
 	Parts        []part       `json:"parts,omitempty"`
 	Own          []string     `json:"own,omitempty"`
-	InlineClaims []datedClaim `json:"notes,omitempty"` // claims stored inline, such as manual entries; oldest first
+	InlineClaims []datedClaim `json:"notes,omitempty"` // claims stored in the catalogue itself, such as manual entries; oldest first
 
-	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a block,
-	// do not read this field.
+	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a
+	// block, do not read this field.
 	AlertOnly []datedClaim `json:"alert_only,omitempty"`
 
 	private bool
@@ -81,6 +81,7 @@ func (svc *Service) policyText(d *wire.StoredDocument) (string, error) {
 	return policy.Text(body)
 }
 
+// policyStates returns the state at this site of every policy of the given kind.
 func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
 	here := issue.Place{
 		Site: svc.cfg.Site,
@@ -99,6 +100,7 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	if err != nil {
 		return nil, fmt.Errorf("read the catalogue: %w", err)
 	}
+	// The three extra sources are the manual entries, SourceAdopted and SourceUnconfirmed.
 	if len(list) > sourcesMax+3 ||
 		slices.ContainsFunc(list, func(s catalogueSource) bool {
 			return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax

@@ -11,8 +11,9 @@
 // digest, and an update adds one part with the difference.
 //
 // The leader signs a catalogue of the sources and manual entries, which is distributed down the tree like any policy.
-// Nodes fetch missing parts as blobs. Sightings are stored as observations, and are replicated upward. Package sharing
-// reports marked indicators to the sites above, and supplies the indicators that this site has adopted from below.
+// Nodes fetch missing parts as blobs. Sightings are kept in the last-writer-wins store (package lwwstore), and are
+// replicated upward. Package sharing reports to the sites above the indicators that users have marked for sharing, and
+// supplies the indicators that this site has adopted from below.
 //
 // # Matching
 //

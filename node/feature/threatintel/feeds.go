@@ -58,6 +58,8 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
+		// Alert if the source is silent, or has lost parts that cannot be pulled again. Do so once since its last
+		// update, and then daily if it is a feed.
 		case (doc.isSilent(svc.cfg.Docs.Clock) || partsLost && !doc.isPulled()) &&
 			(!doc.LastAlert.After(doc.LastUpdate) || doc.isPulled() && time.Since(doc.LastAlert).Abs() >= claim.Day):
 			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *doc, partsLost))
@@ -109,6 +111,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting {
 		doc.Cursor = ""
 	}
+	// The delivery replaces the source's claims if it is a whole list, or a feed that is read again from the start.
 	d := &delivery{format: doc.Kind, complete: doc.Kind == KindURL || doc.Cursor == "" && len(doc.Parts) > 0}
 	if err = d.pull(ctx, &doc); err == nil {
 		svc.writeMu.Lock()
@@ -118,6 +121,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 			return u, err
 		}
 	}
+	// The pull failed or its content was refused. Record only the attempt and the error.
 	doc = *old
 	doc.LastAttempt, doc.Error = time.Now(), fmt.Sprintf("%.300s", err)
 	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&doc)),

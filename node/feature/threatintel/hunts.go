@@ -40,17 +40,20 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		switch {
 		case err != nil:
 			return 0, err
+		// No claim is new. Search for the most recent ones a second time, once recheckDelay has passed.
 		case maps.EqualFunc(targets.through, done, time.Time.Equal):
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
 			targets, recheck = recheck, huntTargets{}
 			return 0, svc.hunt(ctx, v, targets)
+		// The claims are few enough to name in a query. Keep the newest for the second search.
 		case len(targets.claims) <= hunt.MaxFilterValues:
 			recheck = huntTargets{
 				claims:  append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):], targets.claims...),
 				knownAt: targets.knownAt,
 			}
+		// So many claims need a full scan, and the last one was too recent.
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
@@ -64,6 +67,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 	}
 }
 
+// huntTargets holds the claims for one search. through is the progress to store once the search succeeds.
 type huntTargets struct {
 	claims  []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
 	knownAt time.Time     // later events were matched against the claims on arrival
@@ -114,6 +118,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		return b.Confidence - a.Confidence
 	}) {
 		sighting, before := found[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
+		// The result is new unless this site had already recorded a sighting about as early.
 		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
 		if isNew || before[0].Hits == 0 {
 			svc.sightings.record(e, sighting) // otherwise the value was already known, and these events were counted as hits

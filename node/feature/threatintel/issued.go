@@ -14,9 +14,10 @@ import (
 
 // IssuedFilter selects among the indicators of policies.
 type IssuedFilter struct {
-	Text  string `query:"q" maxLength:"4096" doc:"a piece of the line"`
-	Skip  int    `query:"skip" minimum:"0" maximum:"100000"`
-	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+	Text string `query:"q" maxLength:"4096" doc:"a piece of the line"`
+	Skip int    `query:"skip" minimum:"0" maximum:"100000"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
 // IssuedIndicator is a line of a policy of kind "indicators". It raises alerts, but is not part of the intelligence
@@ -59,6 +60,7 @@ func isEntry(line string) bool {
 // includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
 // force here.
 func (svc *Service) includeVersionsForBelow(list issue.Standing) (issue.Standing, error) {
+	// Leave out a policy that is withdrawn or has expired.
 	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(svc.cfg.Tree, list.Newest, svc.cfg.Site) &&
 		!terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
 		below, err := svc.cfg.Documents.DocumentInfo(list.Key)

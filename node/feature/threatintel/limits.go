@@ -52,6 +52,7 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 			cover[p.Addr().Is4()] += coverageShare(p)
 		}
 	}
+	// The first pass drops only wide networks: those with at most wideBits4 or wideBits6 prefix bits.
 	for _, wideOnly := range []bool{true, false} {
 		over := map[bool]bool{true: cover[true] > 1, false: cover[false] > 1}
 		for _, c := range delivered {
@@ -73,6 +74,7 @@ func isMaliciousNetwork(c *claim.Claim) bool {
 	return c.Kind == threat.Network && !c.Benign && !c.Revoked
 }
 
+// coverageShare returns the fraction of the coverage limit that a network uses.
 func coverageShare(p netip.Prefix) float64 {
 	if p.Addr().Is4() {
 		return math.Ldexp(1, coverBits4-p.Bits())

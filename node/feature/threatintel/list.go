@@ -111,19 +111,23 @@ func (v *view) computeCounts() *Census {
 
 // Filter selects entries.
 type Filter struct {
+	// View selects a subset. "met" means sighted at any time, and "today" sighted today.
 	View   string `query:"view" enum:",all,today,met,blocked,expiring,disputed" doc:"today and met: by sightings"`
 	Text   string `query:"q" maxLength:"4096" doc:"a value, or a piece of a value, name, family, actor, description or tag"`
 	Type   string `query:"type" maxLength:"16"`
 	Tag    string `query:"tag" maxLength:"100"`
 	Source string `query:"source" maxLength:"48"`
-	Scope  string `query:"scope" pattern:"^([0-9]{6,12}!?)?$" doc:"whose sightings count"`
-	Skip   int    `query:"skip" minimum:"0" maximum:"100000"`
-	Limit  int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+	// Scope selects the sites whose sightings count: a site and those below it, or with "!" that site alone.
+	Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$" doc:"whose sightings count"`
+	Skip  int    `query:"skip" minimum:"0" maximum:"100000"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
 // Row is an entry in a list.
 type Row struct {
 	Entry
+	// Seen sums the sightings of all sites. Its Site is the one that saw the value last.
 	Seen    *Sighting `json:"seen,omitempty" doc:"by all sites together; its site is the last"`
 	Blocked bool      `json:"blocked,omitempty"`
 }
@@ -131,12 +135,14 @@ type Row struct {
 // Page is a page of rows, with the counts of the whole store.
 type Page struct {
 	Census
+	// Today and Sighted count the values that were sighted today and at any time.
 	Today   int   `json:"today" doc:"values met today"`
 	Sighted int   `json:"met" doc:"values met at any time"`
 	Blocked int   `json:"blocked" doc:"values that a block list names, or that were met and lie in a blocked network"`
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
-	Cut     bool  `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
+	// Cut is set if the search ran out of time before it covered the whole store.
+	Cut bool `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
 
 	matched int // rows that passed the filter so far
 }
@@ -163,6 +169,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	}
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
+	// First list the entries whose keys are known without a scan: those that are sighted, blocked or equal to the
+	// search text.
 	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
 		map[string]bool{}
 	p.Sighted = len(known)
@@ -198,6 +206,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return p, nil
 	}
+	// Then scan the rest of the store, which reads values from disk. A Voice is one source's claim about a value.
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	r := svc.reader(v)

@@ -40,6 +40,7 @@ func (svc *Service) refresh() error {
 		manualGuard: guard.Guard{Private: true},
 	}
 	v.clock = svc.cfg.Docs.Clock
+	// Keep the old view if the inputs are unchanged and no waiting source has received all its parts.
 	if v.versionKey == old.versionKey &&
 		!slices.ContainsFunc(old.sources, func(s *source) bool {
 			return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing)
@@ -88,6 +89,8 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 	return key
 }
 
+// loadCatalogue adds to v the sources of the first readable version of a catalogue, and returns the report for its
+// issuer.
 func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 	r := issue.Report{
 		Key:     d.Key,

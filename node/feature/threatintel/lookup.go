@@ -25,7 +25,8 @@ import (
 type Finding struct {
 	Value   string  `json:"value" doc:"as it was asked"`
 	Entries []Entry `json:"entries" doc:"of the value, and of the networks and domains around it"`
-	Error   string  `json:"error,omitempty" doc:"it is no value"`
+	// Error is set if Value cannot be parsed.
+	Error string `json:"error,omitempty" doc:"it is no value"`
 
 	Candidates []Candidate `json:"candidates,omitempty" doc:"what sites below have reported of it"`
 }
@@ -53,6 +54,7 @@ func (svc *Service) LookupAll(values []string) []Finding {
 // sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
 var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
+// lookFor looks up a value as live matching would, so that the enclosing domains and networks of its host match too.
 func lookFor(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
@@ -81,11 +83,13 @@ func lookFor(seeker *match.Seeker, c *claim.Claim) {
 // Details is an entry with its sightings, blocks and related entries.
 type Details struct {
 	Entry
+	// Sightings has one item per site, the earliest first.
 	Sightings []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
 	Hunted    []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
 	Blocks    []Block    `json:"blocks,omitempty"`
 	Search    string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
-	Related   []string   `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
+	// Related lists the keys of other sighted entries with the same malware family, actor or /24 network.
+	Related []string `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
 
 const maxRelated = 12

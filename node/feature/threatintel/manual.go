@@ -46,6 +46,7 @@ type Decision struct {
 // hashKey returns a hash of an indicator's key, for use where names are stored unencrypted.
 func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
 
+// packClaims encodes claims as one part, and reports whether they all fit.
 func packClaims(dated []datedClaim) (body []byte, complete bool) {
 	claims := make([]claim.Claim, len(dated))
 	for i := range dated {
@@ -80,6 +81,8 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			return err
 		}
 		entry.Statement.Added = d.Seen
+		// Make Added later than that of every other entry, because it serves as a read cursor. Also find an expired
+		// entry to evict if the collection is full.
 		var oldestExpired *manualEntry
 		for _, other := range entries {
 			if !other.Statement.Added.Before(entry.Statement.Added) {

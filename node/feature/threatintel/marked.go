@@ -151,6 +151,7 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 			continue
 		}
 		i, s := v.source(svc.cfg.Site, name)
+		// A source is unread if this node has not loaded its current parts, or if reading them fails.
 		if !sameParts(s.Parts, c.Parts) || svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
 			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true

@@ -76,6 +76,7 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	next := mispEvents{Floor: m.Floor}
 	for _, e := range slices.Backward(events) {
 		switch {
+		// The event needs no digest: it is unread, or Floor covers it.
 		case !e.read || e.sortKey <= next.Floor:
 		case len(next.Digests) == mispEventsMax*mispDigestBytes:
 			next.Floor = e.sortKey
@@ -100,6 +101,7 @@ func (d *delivery) pollMISP(
 	if doc.Cursor == "" {
 		doc.Events = mispEvents{}
 	}
+	// The "~" makes now sort after the key of every event up to the current second.
 	unread, cursor, now := doc.Events.unread(events), doc.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
 	// Events after the cursor come first, so that broken ones cannot use up every pull.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {

@@ -23,12 +23,14 @@ const (
 
 // Sighting summarises the occurrences of a value at one site.
 type Sighting struct {
-	Site   string    `json:"site,omitempty"`
-	First  time.Time `json:"first"`
-	Last   time.Time `json:"last"`
-	Hits   uint32    `json:"hits" doc:"since it is known"`
-	Today  uint32    `json:"today" doc:"of those, by Beijing time"`
-	Stored uint32    `json:"stored" doc:"events from before"`
+	Site  string    `json:"site,omitempty"`
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+	// Hits counts the live matches since the value became an indicator, and Today those of today in Beijing time.
+	Hits  uint32 `json:"hits" doc:"since it is known"`
+	Today uint32 `json:"today" doc:"of those, by Beijing time"`
+	// Stored counts the earlier events that a search of the event store has found.
+	Stored uint32 `json:"stored" doc:"events from before"`
 }
 
 func (s *Sighting) add(o Sighting) {
@@ -107,7 +109,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 	return s, err
 }
 
-// updateIndex applies a change from the observation store. An empty t means that the item was deleted.
+// updateIndex applies a change from the observation store. An empty sighting means that the item was deleted.
 func (s *sightings) updateIndex(at sightingKey, sighting nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -189,6 +191,7 @@ func (s *sightings) flush() {
 			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...),
 				s.collections[private].PutAll(batch))
 		}
+		// Log only the first loss.
 		if err != nil && s.lost.Add(uint64(len(batch))) == uint64(len(batch)) {
 			s.cfg.Logger.Warn("sightings are not recorded; further ones are only counted", "error", err)
 		}

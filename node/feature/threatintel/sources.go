@@ -34,12 +34,14 @@ const (
 
 // Source is the configuration of an intelligence source.
 type Source struct {
-	Name    string   `json:"name" maxLength:"48"`
-	Kind    string   `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
-	Trust   int      `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
-	Private bool     `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
-	Hours   int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
-	Own     []string `json:"own,omitempty" maxItems:"2000"`
+	Name string `json:"name" maxLength:"48"`
+	Kind string `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
+	// Trust is the source's reliability in percent. It defaults to 90.
+	Trust   int  `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
+	Private bool `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
+	// Hours is the interval between pulls. It defaults to 6.
+	Hours int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
+	Own   []string `json:"own,omitempty" maxItems:"2000"`
 	client.Endpoint
 }
 
@@ -165,10 +167,11 @@ type SourceState struct {
 	Parts      int       `json:"parts"`
 	Bytes      int64     `json:"bytes"`
 	LastUpdate time.Time `json:"heard,omitzero" doc:"its last update"`
-	Silent     bool      `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
-	Error      string    `json:"error,omitempty"`
-	Last       *Update   `json:"last,omitempty"`
-	Shared     bool      `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
+	// Silent is set if a feed has delivered nothing for 24 hours, or a file source for a month.
+	Silent bool    `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
+	Error  string  `json:"error,omitempty"`
+	Last   *Update `json:"last,omitempty"`
+	Shared bool    `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
 }
 
 // Sources lists the sources of this site, followed by those of the sites above.

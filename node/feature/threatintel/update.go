@@ -38,10 +38,12 @@ type Import struct {
 	File    string `json:"file,omitempty" maxLength:"255" doc:"its name"`
 	Content []byte `json:"body" doc:"in any format that is read, also packed with gzip"`
 	As      string `json:"as,omitempty" enum:",warninglist,sample" doc:"sample: a malicious file, of which indicators are made"`
-	Replace bool   `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
-	DryRun  bool   `json:"trial,omitempty" doc:"only say what would become of it"`
-	Share   bool   `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
+	// Replace revokes the source's claims that the file does not repeat.
+	Replace bool `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
+	DryRun  bool `json:"trial,omitempty" doc:"only say what would become of it"`
+	Share   bool `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
 
+	// Columns maps a table's headings to fields. An empty field skips the column.
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
 	// Feed marks a file that users here cannot correct. If it cannot be read completely, Replace removes nothing
 	// instead of failing.
@@ -50,17 +52,19 @@ type Import struct {
 
 // Update is the result of an import or a pull.
 type Update struct {
-	Format    string          `json:"format"`
-	New       int             `json:"new"`
-	Changed   int             `json:"changed"`
-	Unchanged int             `json:"unchanged"`
-	Removed   int             `json:"removed"`
-	Bytes     int64           `json:"bytes" doc:"that go down the tree for it"`
-	Losses    []document.Loss `json:"losses,omitempty"`
+	Format    string `json:"format"`
+	New       int    `json:"new"`
+	Changed   int    `json:"changed"`
+	Unchanged int    `json:"unchanged"`
+	Removed   int    `json:"removed"`
+	// Bytes is the size of the new parts, which are distributed to the sites below.
+	Bytes  int64           `json:"bytes" doc:"that go down the tree for it"`
+	Losses []document.Loss `json:"losses,omitempty"`
 	flat.Account
 	Incomplete bool           `json:"incomplete,omitempty" doc:"a part that may hold indicators was not read, so nothing is removed"`
 	Table      *table.Summary `json:"table,omitempty"`
-	Refusal    string         `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
+	// Refusal is set in a dry run of a table, and says why the import would be refused.
+	Refusal string `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
 // delivery is the content of one import or pull.
@@ -171,6 +175,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
 	case d.complete:
+		// This node lacks some of the old parts, but a complete delivery can start from an empty source.
 		w.sourceIndex, w.old = -1, &source{}
 		err = w.writeClaims()
 	default:
@@ -227,6 +232,8 @@ func (w *writer) writeList(name string) error {
 	return w.put(w.list)
 }
 
+// writeClaims writes the difference between the delivery and the source's stored claims as new parts. A complete
+// delivery also revokes the claims that it omits.
 func (w *writer) writeClaims() error {
 	latest := w.filterClaims()
 	if w.err != nil {
@@ -244,6 +251,7 @@ func (w *writer) writeClaims() error {
 	if w.complete {
 		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(d datedClaim) bool {
 			switch {
+			// The claim is already revoked, or the delivery still has it.
 			case d.Revoked || latest[d.Key()] != nil:
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
@@ -337,6 +345,8 @@ func guardReason(g *guard.Guard, c *claim.Claim) string {
 	return cmp.Or(g.Check(c.Observable()), g.CheckPattern(e))
 }
 
+// effectiveConfidence weights a claim's confidence by its freshness. Adding 1 keeps a fresh claim with no confidence
+// above 0.
 func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
 	return float64(c.Confidence+1) * c.Freshness(w.svc.cfg.Docs.Clock.Now())

@@ -22,6 +22,7 @@ type Entry struct {
 	Value string `json:"value"`
 	claim.Profile
 	claim.Standing
+	// HoldReason says why a guard holds the entry back as a likely false positive.
 	HoldReason string        `json:"why,omitempty" doc:"it is held"`
 	Voices     []claim.Voice `json:"voices"`
 
@@ -170,6 +171,8 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	if idx.HasAddr(a) {
 		best = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
+	// Try the enclosing networks until there is a match that is active and confirmed. Weak marks an entry that is not
+	// active, and such a network never replaces an active match.
 	for _, bits := range idx.Lengths(a) {
 		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
