@@ -71,6 +71,7 @@ func Search(
 			}
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)
+			// The values are too many to name, so read every group, a week at a time.
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
 				q.Query = p.Field.String() + ":*"
 				span = week
@@ -154,6 +155,7 @@ func Query(c claim.Claim) string {
 	var terms []string
 	for _, p := range intel.Places() {
 		if term := filter(p, []claim.Claim{c}); term != "" {
+			// With a single claim, "field:(term)" can be shortened to "field:term".
 			terms = append(terms, strings.TrimSuffix(strings.Replace(term, ":(", ":", 1), ")"))
 		}
 	}
