@@ -109,7 +109,7 @@ func (te Text) lessonState(l sharing.LessonEntry) string {
 	return te.T(l.State)
 }
 
-// Lessons formats a page of lessons.
+// Lessons formats a page of lessons learned from incidents.
 func (te Text) Lessons(p sharing.LessonPage) string {
 	return cmp.Or(table(te, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"},
 		func(l sharing.LessonEntry) []any {
@@ -139,6 +139,7 @@ func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 	} {
 		for line := range strings.SplitSeq(cmp.Or(field[1], "-"), "\n") {
 			out = out + te.pair(9, field[0], line)
+			// Only the first line of a field shows its name.
 			field[0] = ""
 		}
 	}
