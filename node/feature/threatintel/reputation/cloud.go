@@ -45,29 +45,29 @@ type Fact struct {
 func DefaultURL(service string) string { return adapters[service].baseURL }
 
 // Ask queries one service about x.
-func Ask(ctx context.Context, source, service string, at client.Endpoint, x threat.Observable) Answer {
-	a, key := adapters[service], ""
-	calls := a.calls[x.Kind]
-	if slices.Contains([]string{"md5", "sha1", "sha256"}, x.Kind) {
+func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
+	a, keyParam := adapters[service], ""
+	calls := a.calls[observable.Kind]
+	if slices.Contains([]string{"md5", "sha1", "sha256"}, observable.Kind) {
 		calls = a.calls["file"]
 	}
 	if calls == nil {
-		return Answer{Source: source, State: "refused", Why: "it is not asked about values of the kind " + x.Kind}
+		return Answer{Source: source, State: "refused", Why: "it is not asked about values of the kind " + observable.Kind}
 	}
-	at.Header = a.header
+	endpoint.Header = a.header
 	if a.parameter != "" {
-		key = "&" + a.parameter + "=" + url.QueryEscape(at.Secret)
-		at.Secret = ""
+		keyParam = "&" + a.parameter + "=" + url.QueryEscape(endpoint.Secret)
+		endpoint.Secret = ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	conn := at.Open(maxResponseBytes)
+	conn := endpoint.Open(maxResponseBytes)
 	defer conn.Close()
 	answer := Answer{Source: source, State: "answered"}
 	facts := map[string][]string{}
 	for i, c := range calls {
 		body, _, err := conn.Get(ctx,
-			strings.TrimSuffix(at.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(x.Value), 1)+key,
+			strings.TrimSuffix(endpoint.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)+keyParam,
 			"application/json")
 		if err == nil {
 			err = a.read(c, body, facts)
