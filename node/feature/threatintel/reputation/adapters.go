@@ -6,14 +6,15 @@ var topics = []string{
 	"osint", "samples", "pivots", "addresses", "registration", "domains", "certificate",
 }
 
-// call is one API request. topicPaths gives, for each topic, the JSON paths in the response relative to root. "*"
-// matches every member.
+// call is one API request. topicPaths gives, for each topic, the space-separated JSON paths in the response, relative
+// to root. The steps of a path are separated by dots, and "*" matches every member of an object or array.
 type call struct {
 	path       string // {} is replaced by the value
 	root       string
 	topicPaths map[string]string
 }
 
+// adapter describes the API of one reputation service.
 type adapter struct {
 	baseURL           string
 	header, parameter string // one of them carries the API key

@@ -44,7 +44,8 @@ type Fact struct {
 // DefaultURL returns a service's default base URL, or "" if the service is unknown.
 func DefaultURL(service string) string { return adapters[service].baseURL }
 
-// Ask queries one service about x.
+// Ask queries one service about an observable. service selects the adapter, and source is the name under which the
+// answer is reported.
 func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
 	a, keyParam := adapters[service], ""
 	calls := a.calls[observable.Kind]
@@ -96,6 +97,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	return answer
 }
 
+// read adds the values in the response to one call to facts, by topic.
 func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
@@ -147,6 +149,7 @@ func valuesAtPath(tree any, path string) (found []string) {
 			}
 		}
 	}
+	// A scalar counts only at the end of the path.
 	if path == "" {
 		return found
 	}
