@@ -126,12 +126,12 @@ func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 	all, change, err := d.all.Read()
 	if change != d.change {
 		d.change, d.adopted = change, nil
-		for _, one := range slices.SortedFunc(maps.Values(all), oldestFirst) {
-			if one.Indicator != nil {
+		for _, adoption := range slices.SortedFunc(maps.Values(all), oldestFirst) {
+			if adoption.Indicator != nil {
 				d.adopted = append(d.adopted, threatintel.Adopted{
-					Claim:     *one.Indicator,
-					Added:     one.Added,
-					AlertOnly: one.Rule == RuleTrusted,
+					Claim:     *adoption.Indicator,
+					Added:     adoption.Added,
+					AlertOnly: adoption.Rule == RuleTrusted,
 				})
 			}
 		}
@@ -169,15 +169,15 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	}); end != math.MaxInt64 {
 		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
-	voices := make([]claim.Voice, len(list))
+	labels := make([]claim.Voice, len(list))
 	c.Tags = slices.Clone(c.Tags)
 	for i, r := range list {
-		voices[i].TLP = r.Item.Indicator.TLP
+		labels[i].TLP = r.Item.Indicator.TLP
 		if i < 3 {
 			c.Tags = append(c.Tags, "from:"+r.Origin.String())
 		}
 	}
-	c.TLP = claim.Join(voices).TLP
+	c.TLP = claim.Join(labels).TLP
 	return &c
 }
 
@@ -270,14 +270,14 @@ func (l *leader) applyRules(ctx context.Context) error {
 		return err
 	}
 	changed := l.cfg.Intel.Changed()
-	v, err := l.takeSnapshot()
-	if err != nil || len(v.byID)+len(v.decisions) == 0 {
+	snap, err := l.takeSnapshot()
+	if err != nil || len(snap.byID)+len(snap.decisions) == 0 {
 		return err
 	}
 	return l.runIfChanged("rules", [...]any{
-		v.changes, v.decisionsChange, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, v.children), currentPeriod(),
+		snap.changes, snap.decisionsChange, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), currentPeriod(),
 	}, func() error {
-		return l.commit(ctx, "candidates", "decided by rule", v.ruleChanges(rules))
+		return l.commit(ctx, "candidates", "decided by rule", snap.ruleChanges(rules))
 	})
 }
 
@@ -287,7 +287,7 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
-		} else if list := s.activeReports(id); list == nil || old.Rule != "" && s.decideByRules(rules, list) == nil {
+		} else if reports := s.activeReports(id); reports == nil || old.Rule != "" && s.decideByRules(rules, reports) == nil {
 			q.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
@@ -336,13 +336,13 @@ func (s *Service) Decide(ctx context.Context, value string, adopt bool, by strin
 
 func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bool, by string) error {
 	return docstore.Retry(func() error {
-		v, err := s.takeSnapshot()
+		snap, err := s.takeSnapshot()
 		if err != nil {
 			return err
 		}
 		id, action := k.id(key), "rejected"
-		list := v.activeReports(id)
-		old := v.decisions[id]
+		list := snap.activeReports(id)
+		old := snap.decisions[id]
 		d := &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
 		if list == nil {
 			return fmt.Errorf("%w: no site below reports %.200s", docstore.ErrUnknown, key)
@@ -358,14 +358,14 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			d.Lesson = list[0].Item.Lesson
 		default:
 			action = "adopted"
-			d.Indicator = v.mergeReports(list, 1)
+			d.Indicator = snap.mergeReports(list, 1)
 			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
-			d.Indicator.Seen = v.now
-			if reason := v.guard(d.Indicator); reason != "" {
+			d.Indicator.Seen = snap.now
+			if reason := snap.guard(d.Indicator); reason != "" {
 				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, reason)
 			}
 		}
-		if !v.quota().replace(k, old, d) {
+		if !snap.quota().replace(k, old, d) {
 			all, _, _ := k.adoptionLimits()
 			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, all)
 		}

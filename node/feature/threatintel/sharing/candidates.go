@@ -44,28 +44,28 @@ func (s *Service) currentIndex() (*index, error) {
 	if s.index != nil && s.index.changes == [2]uint64{a, b} {
 		return s.index, nil
 	}
-	x := &index{changes: [2]uint64{a, b}, byID: map[string][]*report{}}
+	idx := &index{changes: [2]uint64{a, b}, byID: map[string][]*report{}}
 	for _, r := range reports {
 		if r.Item.Withdrawn {
 			continue
 		}
-		x.byID[r.Item.ID] = append(x.byID[r.Item.ID], r)
+		idx.byID[r.Item.ID] = append(idx.byID[r.Item.ID], r)
 		if c := r.Item.Indicator; c != nil && c.Kind == threat.Network {
-			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(x.prefixLengths, p.Bits()) {
-				x.prefixLengths = append(x.prefixLengths, p.Bits())
+			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(idx.prefixLengths, p.Bits()) {
+				idx.prefixLengths = append(idx.prefixLengths, p.Bits())
 			}
 		}
 	}
-	for id, list := range x.byID {
+	for id, list := range idx.byID {
 		slices.SortFunc(list, func(a, b *report) int {
 			return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin))
 		})
 		if o := own[id]; o != nil {
-			x.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
+			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
 		}
 	}
-	s.index = x
-	return x, nil
+	s.index = idx
+	return idx, nil
 }
 
 // snapshot holds the candidates and decisions at one point in time. It is not safe for concurrent use.
@@ -80,17 +80,17 @@ type snapshot struct {
 	guard           func(*claim.Claim) string
 }
 
-func (s *Service) takeSnapshot() (v *snapshot, err error) {
-	v = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
-	v.decisions, v.decisionsChange, err = s.decisions.Read()
+func (s *Service) takeSnapshot() (snap *snapshot, err error) {
+	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
+	snap.decisions, snap.decisionsChange, err = s.decisions.Read()
 	if err != nil { // read before the reports, or a fresh adoption would seem to have none
 		return nil, err
 	}
-	v.index, err = s.currentIndex()
-	if err == nil && len(v.byID) > 0 {
-		v.branch, v.children, err = s.branches()
+	snap.index, err = s.currentIndex()
+	if err == nil && len(snap.byID) > 0 {
+		snap.branch, snap.children, err = s.branches()
 	}
-	return v, err
+	return snap, err
 }
 
 // activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
@@ -178,16 +178,16 @@ type CandidatePage struct {
 // Candidates lists the indicators that the sites below have reported.
 func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	p := CandidatePage{Rows: []threatintel.Candidate{}, States: map[string]int{}}
-	v, err := s.takeSnapshot()
+	snap, err := s.takeSnapshot()
 	if err != nil {
 		return p, err
 	}
-	for id := range v.byID {
-		list := v.activeReports(id)
+	for id := range snap.byID {
+		list := snap.activeReports(id)
 		if list == nil || !indicators.has(id) {
 			continue
 		}
-		c := v.candidate(list)
+		c := snap.candidate(list)
 		texts := []string{c.Key, c.Value, c.Name, c.Family, c.Actor}
 		for _, r := range c.Reports {
 			texts = append(texts, r.Origin.String(), r.Description)
@@ -212,14 +212,14 @@ func sortFairly(list []threatintel.Candidate) {
 		return cmp.Or(b.Reports[0].Received.Compare(a.Reports[0].Received), cmp.Compare(a.Key, b.Key))
 	})
 	turn := map[string]int{}
-	for _, by := range []func(threatintel.Report) identity.Site{
+	for _, groupOf := range []func(threatintel.Report) identity.Site{
 		func(r threatintel.Report) identity.Site { return r.Origin },
 		func(r threatintel.Report) identity.Site { return r.Via },
 	} {
 		taken := map[identity.Site]int{}
 		for _, c := range list {
-			turn[c.Key] = taken[by(c.Reports[0])]
-			taken[by(c.Reports[0])]++
+			turn[c.Key] = taken[groupOf(c.Reports[0])]
+			taken[groupOf(c.Reports[0])]++
 		}
 		slices.SortStableFunc(list, func(a, b threatintel.Candidate) int {
 			return cmp.Or(b.Independent-a.Independent, turn[a.Key]-turn[b.Key])
@@ -244,14 +244,14 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 // AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks that contain
 // it.
 func (s *Service) AddCandidates(findings []threatintel.Finding) error {
-	v, err := s.takeSnapshot()
-	if err != nil || len(v.byID) == 0 {
+	snap, err := s.takeSnapshot()
+	if err != nil || len(snap.byID) == 0 {
 		return err
 	}
 	for i := range findings {
-		for _, key := range v.relatedKeys(findings[i].Value) {
-			if list := v.activeReports(indicators.id(key)); list != nil {
-				c := v.candidate(list)
+		for _, key := range snap.relatedKeys(findings[i].Value) {
+			if list := snap.activeReports(indicators.id(key)); list != nil {
+				c := snap.candidate(list)
 				c.Sightings = s.cfg.Intel.Sightings(key)
 				findings[i].Candidates = append(findings[i].Candidates, c)
 			}

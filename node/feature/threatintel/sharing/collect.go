@@ -69,7 +69,7 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 // collect stores the reports in all new records from the sites below.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	for name := "read " + k.class.Word(); ; {
-		mark, err := l.bookmark(name)
+		position, err := l.bookmark(name)
 		if err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
-		from := max(mark.Position, l.positions[name], 1)
+		from := max(position.Position, l.positions[name], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
@@ -88,18 +88,18 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			return err
 		}
 		if len(records) > 0 {
-			in, err := l.newIntake(k, mark.Refused)
+			in, err := l.newIntake(k, position.Refused)
 			if err != nil {
 				return err
 			}
 			for _, r := range records {
 				in.addRecord(r.origin, r.body)
 			}
-			mark.Position = next
-			mark.Refused = in.refused
+			position.Position = next
+			position.Refused = in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
 			if err := l.commit(ctx, "reports from below",
-				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
+				"collected", append(in.changes(), l.bookmarks.Put(&position))); err != nil {
 				return err
 			}
 		}
@@ -145,10 +145,10 @@ func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
 }
 
 func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
-	_, a := in.quotaKeys(origin)
-	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == a.child })
+	_, key := in.quotaKeys(origin)
+	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == key.child })
 	if i < 0 {
-		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: a.child})
+		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: key.child})
 	}
 	return &in.refused[i]
 }
@@ -156,10 +156,10 @@ func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
 func (in *intake) addRecord(origin identity.Site, record []byte) {
 	items, err := unpack(origin, in.s.cfg.Trust, record)
 	if err != nil {
-		t := in.refusalsFor(origin)
-		t.Forged++
+		refused := in.refusalsFor(origin)
+		refused.Forged++
 		in.s.Forged.Add(1)
-		in.forged[t.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
+		in.forged[refused.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
 		return
 	}
 	for _, text := range items {
@@ -234,10 +234,10 @@ func (in *intake) countUsage() {
 	}
 }
 
-func (in *intake) evict(a quotaKey) bool {
-	for len(in.dead[a]) > 0 {
-		r := in.dead[a][0]
-		in.dead[a] = in.dead[a][1:]
+func (in *intake) evict(key quotaKey) bool {
+	for len(in.dead[key]) > 0 {
+		r := in.dead[key][0]
+		in.dead[key] = in.dead[key][1:]
 		if _, changed := in.next[r.ID]; !changed {
 			county, child := in.quotaKeys(r.Origin)
 			in.next[r.ID] = nil

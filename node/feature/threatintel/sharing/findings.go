@@ -88,17 +88,17 @@ func (s *Service) outgoingFromFinding(
 func (e *outboxEdit) addFinding(o outgoing) {
 	old := e.get(indicators.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
-	was, live := old.Item.Evidence, old.Item.isLive(e.now)
+	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
 	case old.Person && (live || old.Item.Withdrawn),
-		live && (was.Basis == BasisHand || was.Basis == BasisImport || was.Basis == BasisAlert):
+		live && (oldEvidence.Basis == BasisHand || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
 		return
 	case basis == BasisAlert:
-	case live && o.Since.Sub(was.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
+	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
 		return
 	case live:
 		o.Since = old.Since
-		o.Item.Evidence.First = was.First
+		o.Item.Evidence.First = oldEvidence.First
 	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
 		e.s.Unshared.Add(1)
 		return
@@ -193,13 +193,13 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil {
 			return next, err
 		}
-		byAlert := map[triage.ID]*outgoing{}
+		sharedByGroup := map[triage.ID]*outgoing{}
 		guard := l.cfg.Intel.Guards()
 		for _, o := range e.stored {
-			byAlert[triage.ID(o.Item.Evidence.Alert)] = o
+			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
-			if o := byAlert[v.Group]; o != nil &&
+			if o := sharedByGroup[v.Group]; o != nil &&
 				(v.False && !v.At.Before(o.Since) ||
 					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
 				e.withdraw(o.ID, v.False)

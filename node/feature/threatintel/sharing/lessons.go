@@ -112,7 +112,7 @@ func (s *Service) Lesson(number string) (LessonEntry, error) {
 func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	above, documentsErr := s.receivedDocuments()
 	own, outboxErr := s.outbox.All()
-	v, err := s.takeSnapshot()
+	snap, err := s.takeSnapshot()
 	if err = errors.Join(err, documentsErr, outboxErr); err != nil {
 		return nil, err
 	}
@@ -128,11 +128,11 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			}
 		}
 	}
-	for id := range v.byID {
-		if !lessons.has(id) || v.activeReports(id) == nil {
+	for id := range snap.byID {
+		if !lessons.has(id) || snap.activeReports(id) == nil {
 			continue
 		}
-		r := v.activeReports(id)[0]
+		r := snap.activeReports(id)[0]
 		l := LessonEntry{
 			Lesson: *r.Item.Lesson,
 			Origin: r.Origin,
@@ -140,7 +140,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			From:   all[r.Item.key()].From,
 			Added:  r.Received,
 		}
-		if d := v.decisions[id]; d != nil {
+		if d := snap.decisions[id]; d != nil {
 			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
 			l.State = StateReceived
@@ -170,14 +170,14 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		Now:  s.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	standings, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
+	policies, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	read := map[issue.Key]*lessonDocument{}
-	for _, st := range standings {
+	parsed := map[issue.Key]*lessonDocument{}
+	for _, st := range policies {
 		if !issue.AppliesTo(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
 			continue
 		}
@@ -194,9 +194,9 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 				d.lessons = nil
 			}
 		}
-		read[st.Key], list = d, append(list, d)
+		parsed[st.Key], list = d, append(list, d)
 	}
-	s.received = read
+	s.received = parsed
 	slices.SortFunc(list, func(a, b *lessonDocument) int {
 		return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix())
 	})
@@ -251,14 +251,14 @@ func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.
 // publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the
 // lessons and of the catalogue, with adoptions that have since ended. In that case both are issued again.
 func (l *leader) publish(ctx context.Context) error {
-	states := l.cfg.Documents.Ledger.Watch()
+	ledgerChanged := l.cfg.Documents.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()
-	_, decided, decisionsErr := l.decisions.Read()
-	_, shared, outboxErr := l.outbox.Read()
-	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && shared == 0 {
+	_, decisionsChange, decisionsErr := l.decisions.Read()
+	_, outboxChange, outboxErr := l.outbox.Read()
+	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && outboxChange == 0 {
 		return err
 	}
-	return l.runIfChanged("publish", [...]any{states, decided, shared, len(reports) > 0}, func() error {
+	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0}, func() error {
 		behind, err := l.isBehind(issue.Key{
 			Issuer: l.cfg.Site,
 			Kind:   threatintel.DocumentKind,
@@ -268,12 +268,12 @@ func (l *leader) publish(ctx context.Context) error {
 			err = l.cfg.Intel.Republish(ctx)
 		}
 		key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-		behind, failed := l.isBehind(key)
+		behind, lessonsErr := l.isBehind(key)
 		if behind {
 			return errors.Join(err, l.publishLessons(ctx, key, true))
 		}
-		return errors.Join(err, failed,
-			l.runIfChanged("lessons", [...]uint64{decided, shared}, func() error {
+		return errors.Join(err, lessonsErr,
+			l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
 				return l.publishLessons(ctx, key, false)
 			}))
 	})

@@ -96,8 +96,8 @@ func (e *outboxEdit) put(k kind, o outgoing) error {
 	return nil
 }
 
-func (e *outboxEdit) withdraw(id string, person bool) {
-	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, Person: person})
+func (e *outboxEdit) withdraw(id string, byUser bool) {
+	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, Person: byUser})
 }
 
 func (e *outboxEdit) changes() (list []docstore.Change) {
@@ -115,12 +115,12 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	}
 	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
 		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
-		marked, unread, readErr := l.cfg.Intel.Marked()
+		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
 		if err = errors.Join(err, readErr); err != nil {
 			return err
 		}
 		marked = marked[:min(len(marked), threatintel.MarkedMax)]
-		e.withdrawUnmarked(marked, unread)
+		e.withdrawUnmarked(marked, unreadableSources)
 		for _, m := range marked {
 			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).Person {
 				_ = e.put(indicators, o) // on error, Shared counts it as left out
@@ -138,7 +138,7 @@ func outgoingOf(m threatintel.Marked) outgoing {
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
-func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unread []string) {
+func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
 	wanted := map[string]bool{}
 	for _, m := range marked {
 		wanted[m.Key()] = true
@@ -149,7 +149,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unread []stri
 		basis := o.Item.Evidence.Basis
 		switch {
 		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
-		case basis == BasisImport && slices.Contains(unread, o.Item.Evidence.Source):
+		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
 		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
 			e.withdraw(id, false)
 		}

@@ -178,17 +178,17 @@ func (s *Service) Run(ctx context.Context) {
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
 	reported := map[issue.Key]issue.Report{}
 	for failing := false; ctx.Err() == nil; task.Sleep(ctx, minRoundInterval) {
-		lead := s.cfg.LeaderChanged()
+		leaderChanged := s.cfg.LeaderChanged()
 		issued := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		var records, docs, intel, acts, moved, states <-chan struct{}
+		var records, docs, intel, verdicts, treeChanged, policyStates <-chan struct{}
 		err := l.runIfChanged("acknowledge", issued, func() error { return s.acknowledge(ctx, reported) })
 		if s.cfg.IsLeader() {
 			records = s.cfg.Ledger.Watch()
 			docs = s.cfg.Docs.Ledger.Watch()
 			intel = s.cfg.Intel.Changed()
-			acts = s.cfg.Triage.Changed()
-			moved = s.cfg.Tree.Changed()
-			states = s.cfg.Documents.Ledger.Watch()
+			verdicts = s.cfg.Triage.Changed()
+			treeChanged = s.cfg.Tree.Changed()
+			policyStates = s.cfg.Documents.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
@@ -203,14 +203,14 @@ func (s *Service) Run(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-lead:
+		case <-leaderChanged:
 		case <-issued:
 		case <-records:
 		case <-docs:
 		case <-intel:
-		case <-acts:
-		case <-moved:
-		case <-states:
+		case <-verdicts:
+		case <-treeChanged:
+		case <-policyStates:
 		case <-time.After(pause):
 		}
 	}
