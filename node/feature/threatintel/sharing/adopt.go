@@ -34,8 +34,11 @@ func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	return 5000, 4000, 1000
 }
 
-// SharingRules configures automatic sharing and adoption at a site.
+// SharingRules configures automatic sharing and adoption at a site. A candidate is an indicator or lesson that sites
+// below have reported. Adopting it puts it into force here and passes it to the sites below.
 type SharingRules struct {
+	// Sites is the number of independent sites that must report an indicator before it is adopted. Sites below the same
+	// direct child count as one.
 	Sites    int      `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
 	Trusted  []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
 	Withhold []string `json:"withhold,omitempty" maxItems:"3" doc:"findings that are not shared automatically: alert, honeypot, file"`
@@ -143,8 +146,8 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeReports merges reports into one claim. Each value is the rank-th best among the independent sites, so with rank
-// 2 no single site can raise it.
+// mergeReports merges reports into one claim. Each value is the rank-th best among the branches (a branch is a direct
+// child with all sites below it), so with rank 2 no single branch can raise it.
 func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
@@ -157,10 +160,12 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	}
 	c := *list[0].Item.Indicator
 	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
+	// A smaller severity is more severe, so rank the negated values. An unset severity counts as 2.
 	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
 	// Round to whole days, so that an ongoing finding does not change the catalogue every hour.
 	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
 	c.Until = time.Time{}
+	// MaxInt64 stands for a claim that never expires.
 	if end := ranked(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
 			return math.MaxInt64
@@ -169,6 +174,7 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	}); end != math.MaxInt64 {
 		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
+	// Combine the TLP labels of all reports, and tag the claim with its first three origins.
 	labels := make([]claim.Voice, len(list))
 	c.Tags = slices.Clone(c.Tags)
 	for i, r := range list {
@@ -237,6 +243,8 @@ func (s *snapshot) quota() *quota {
 	return q
 }
 
+// count adds n to the counters of an adoption: those for its kind, for adoptions by rule, and for its child. The first
+// character of an ID is the prefix of its kind.
 func (q *quota) count(d *decision, n int) {
 	if d != nil && !d.Rejected {
 		q.used[d.ID[:1]] += n
@@ -281,6 +289,8 @@ func (l *leader) applyRules(ctx context.Context) error {
 	})
 }
 
+// ruleChanges returns the changes that bring the decisions in line with the rules. It removes adoptions without support
+// and the oldest excess rejections, and then adds or updates adoptions by rule.
 func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	q, store := s.quota(), s.s.decisions
 	var rejected []*decision
@@ -302,6 +312,7 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(s.byID)) {
 		old, k := s.decisions[id], indicators
 		d := s.decideByRules(rules, s.activeReports(id))
+		// A decision without a rule was made by a user, and no rule overrides it.
 		if d == nil || old != nil && old.Rule == "" {
 			continue
 		}
@@ -314,6 +325,7 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		}
 		switch {
 		case old != nil && sameJSON(d, old):
+		// An update under the same rule and child keeps its quota slot. Any other needs a new one.
 		case old != nil && old.Rule == d.Rule && old.Via == d.Via, q.replace(k, old, d):
 			changes = append(changes, store.Put(d))
 		case old != nil: // its original rule no longer applies, and the other rule's quota is full

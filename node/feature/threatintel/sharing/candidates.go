@@ -21,7 +21,7 @@ const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
 	StateRejected = "rejected"
-	StateHeld     = "held"     // held back by a guard
+	StateHeld     = "held"     // held back by a guard, which keeps protected values, such as the site's own, from being marked as malicious
 	StateOwn      = "own"      // a lesson of this site
 	StateReceived = "received" // a lesson from above
 )
@@ -76,8 +76,10 @@ type snapshot struct {
 	decisions       map[string]*decision
 	decisionsChange uint64 // change number of the decisions
 	children        []identity.Site
-	branch          func(identity.Site) identity.Site
-	guard           func(*claim.Claim) string
+	// branch maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
+	// guard returns the reason why an indicator must not be used, or "".
+	branch func(identity.Site) identity.Site
+	guard  func(*claim.Claim) string
 }
 
 func (s *Service) takeSnapshot() (snap *snapshot, err error) {
@@ -104,6 +106,7 @@ func (s *snapshot) activeReports(id string) []*report {
 	return list
 }
 
+// countIndependent counts the independent sources of the reports. All sites below one direct child count as one.
 func (s *snapshot) countIndependent(list []*report) int {
 	branches := map[identity.Site]bool{}
 	for _, r := range list {
@@ -156,6 +159,7 @@ type CandidateFilter struct {
 	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
+// matches reports whether every word of query occurs in one of the texts, ignoring case.
 func matches(query string, texts ...string) bool {
 	if query == "" {
 		return true
@@ -211,6 +215,8 @@ func sortFairly(list []threatintel.Candidate) {
 	slices.SortFunc(list, func(a, b threatintel.Candidate) int {
 		return cmp.Or(b.Reports[0].Received.Compare(a.Reports[0].Received), cmp.Compare(a.Key, b.Key))
 	})
+	// A candidate's turn is its position among those of the same group. Sort round-robin by origin first, and then by
+	// child.
 	turn := map[string]int{}
 	for _, groupOf := range []func(threatintel.Report) identity.Site{
 		func(r threatintel.Report) identity.Site { return r.Origin },
@@ -266,6 +272,7 @@ func (i *index) relatedKeys(value string) (keys []string) {
 		return nil
 	}
 	keys = []string{c.Key()}
+	// A bare digest may also be of another kind that has the same length.
 	for _, otherKind := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
 		keys = append(keys, otherKind+":"+c.Value)
 	}

@@ -109,10 +109,11 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 
 // intake accumulates the changes that a batch of records makes to the reports.
 type intake struct {
-	s            *Service
-	k            kind
-	now          time.Time
-	branch       func(identity.Site) identity.Site
+	s      *Service
+	k      kind
+	now    time.Time
+	branch func(identity.Site) identity.Site
+	// stored holds the committed reports and next the pending changes, both by ID.
 	stored, next map[string]*report // in next, nil means removed
 	used         map[quotaKey]int
 	dead         map[quotaKey][]*report // withdrawn or expired, the oldest first

@@ -31,8 +31,8 @@ type Finding struct {
 	Family string
 }
 
-// BasisOf returns the basis of a detector's findings, or "" if they are not shared. Detectors are identified by name,
-// so that a build may leave out either one.
+// BasisOf returns the basis of a detector's findings, which records how the site obtained them, or "" if they are not
+// shared. Detectors are identified by name, so that a build may leave out either one.
 func BasisOf(detector string) string {
 	return map[string]string{"decoy": BasisHoneypot, "file": BasisFile}[detector]
 }
@@ -90,10 +90,13 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	basis := o.Item.Evidence.Basis
 	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
+	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
 	case old.Person && (live || old.Item.Withdrawn),
 		live && (oldEvidence.Basis == BasisHand || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
 		return
+	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
+	// Skip a finding that was reported recently, or that is older than its withdrawal. Version is a timestamp.
 	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
 		return
 	case live:
@@ -199,6 +202,9 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
+			// Withdraw an item if its alert group was marked as a false positive after it was shared, or if it was
+			// shared automatically for a block that has been lifted. Otherwise a false positive may concern an
+			// automatic finding from another group, and a block may be a new finding.
 			if o := sharedByGroup[v.Group]; o != nil &&
 				(v.False && !v.At.Before(o.Since) ||
 					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
@@ -212,6 +218,8 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 	})
 }
 
+// applyVerdict loads the alert group of a user's verdict. It withdraws the group's indicator after a false positive,
+// and shares it after a block.
 func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
 	g, _, err := e.s.cfg.Triage.Group(ctx, v.Group)
 	if errors.Is(err, triage.ErrUnknown) {

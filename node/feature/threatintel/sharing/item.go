@@ -25,7 +25,7 @@ const (
 	BasisFile     = "file"
 )
 
-// Lesson records the lessons learned from a closed incident (知识案例).
+// Lesson records the lessons learned from a closed incident (知识案例). Title and Class default to those of the incident.
 type Lesson struct {
 	Case     string `json:"case" maxLength:"100" doc:"the number of the incident"`
 	Title    string `json:"title,omitempty" maxLength:"130" doc:"none: that of the incident"`
@@ -61,6 +61,7 @@ var (
 	lessons    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
 )
 
+// idLength is the length of an item's ID: the kind's prefix and 32 hex digits.
 const idLength = 1 + 32
 
 func (k kind) id(key string) string {

@@ -109,6 +109,8 @@ func (s *Service) Lesson(number string) (LessonEntry, error) {
 	return l, err
 }
 
+// allLessons returns the lessons by incident number. A report from below replaces a lesson from above, and this site's
+// own replaces both.
 func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	above, documentsErr := s.receivedDocuments()
 	own, outboxErr := s.outbox.All()
@@ -279,6 +281,8 @@ func (l *leader) publish(ctx context.Context) error {
 	})
 }
 
+// publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version or
+// force is set.
 func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool) error {
 	signed, err := s.cfg.Documents.DocumentInfo(key)
 	if err != nil {

@@ -113,6 +113,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// The last input changes once an hour, which forces a periodic run.
 	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
 		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
 		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
@@ -138,6 +139,8 @@ func outgoingOf(m threatintel.Marked) outgoing {
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
+// withdrawUnmarked withdraws the manual and imported indicators that are no longer marked for sharing, and other
+// unmarked ones that have become private or protected by a guard.
 func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
 	wanted := map[string]bool{}
 	for _, m := range marked {
@@ -149,6 +152,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 		basis := o.Item.Evidence.Basis
 		switch {
 		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
+		// The source could not be read, so the indicator may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
 		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
 			e.withdraw(id, false)
@@ -265,10 +269,12 @@ type SharedIndicator struct {
 
 // SharedPage is a page of shared indicators, newest first.
 type SharedPage struct {
-	Rows    []SharedIndicator `json:"rows"`
-	Total   int               `json:"total"`
-	Parent  string            `json:"parent,omitempty" doc:"none: they are sent when the site has one"`
-	LeftOut int               `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
+	Rows  []SharedIndicator `json:"rows"`
+	Total int               `json:"total"`
+	// Parent is empty if the site has no parent. The indicators are then sent once it has one.
+	Parent string `json:"parent,omitempty" doc:"none: they are sent when the site has one"`
+	// LeftOut is a lower bound on the number of indicators that are marked for sharing but not shared.
+	LeftOut int `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
 }
 
 // Shared lists the indicators that this site shares, in the form in which they are sent.

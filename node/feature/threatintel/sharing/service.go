@@ -25,9 +25,11 @@ import (
 
 // Intel gives access to the site's threat intelligence.
 type Intel interface {
+	// Marked lists the indicators that are marked for sharing, and the sources that could not be read.
 	Marked() (list []threatintel.Marked, unread []string, err error)
 	Mark(ctx context.Context, key string, shared bool) error
 	IsPrivate(key string) bool
+	// Guards returns a function that gives the reason why an indicator must not be used, or "".
 	Guards() func(*claim.Claim) string
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}
