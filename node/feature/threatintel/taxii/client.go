@@ -54,6 +54,8 @@ func Poll(
 		}
 		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
 		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
+		// Stopping early requires a timestamp from which to resume, and matters only if there are more pages. An error
+		// from handle is returned below, with the updated cursor.
 		enough = enough && dateErr == nil && page.More
 		if enough { // the next page may have more objects with the same timestamp
 			last = last.Add(-time.Microsecond)
