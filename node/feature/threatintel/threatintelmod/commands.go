@@ -28,7 +28,7 @@ import (
 // named after it.
 func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
 	switch {
-	case len(f.own)+len(f.lists) > 0 || f.guard.Private:
+	case len(f.own)+len(f.warningLists) > 0 || f.guard.Private:
 		return command.Usagef("a node uses its own allowlists: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
 	case in.Source != "" && len(f.Args) > 1 && (in.Replace || in.As == threatintel.KindWarnings):
 		return command.Usagef("each file would replace the one before: name one, or leave --source out")
@@ -41,39 +41,39 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	progress := f.Env.Progress()
 	defer progress.Done()
 	for i, name := range f.Args {
-		one := in
-		one.File = filepath.Base(name)
-		stem, _, _ := strings.Cut(strings.ReplaceAll(one.File, " ", "-"), ".")
-		one.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
+		request := in
+		request.File = filepath.Base(name)
+		stem, _, _ := strings.Cut(strings.ReplaceAll(request.File, " ", "-"), ".")
+		request.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
 		if in.Replace && !in.DryRun {
-			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", one.Source,
+			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", request.Source,
 				name); err != nil {
 				return err
 			}
 		}
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 		var folder feed.Reading
-		one.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
+		request.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		if in.Replace && folder.Incomplete {
 			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
 		}
-		u, err := ImportIntel(ctx, c, one)
+		update, err := ImportIntel(ctx, c, request)
 		progress.Done()
-		u.Losses = append(folder.Losses, u.Losses...)
-		if err := command.Present(f.Flags, u, err, func(u threatintel.Update) string {
-			if u.Refusal != "" {
-				return accountLines(f.Env, u.Account, u.Table)
+		update.Losses = append(folder.Losses, update.Losses...)
+		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
+			if update.Refusal != "" {
+				return accountLines(f.Env, update.Account, update.Table)
 			}
-			return inteltext.For(f.Flags).Update(one.Source, u, in.DryRun) + accountLines(f.Env, u.Account, u.Table) +
-				LossLines(f.Env, u.Losses)
+			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) + accountLines(f.Env, update.Account, update.Table) +
+				LossLines(f.Env, update.Losses)
 		}); err != nil {
 			return err
 		}
-		if u.Refusal != "" {
-			return fmt.Errorf("%s: %s", name, u.Refusal)
+		if update.Refusal != "" {
+			return fmt.Errorf("%s: %s", name, update.Refusal)
 		}
 	}
 	return nil

@@ -39,16 +39,16 @@ Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses
 // intelFlags holds the flags of the commands that read intelligence files.
 type intelFlags struct {
 	*command.Flags
-	own, lists command.List
-	guard      guard.Guard
-	columns    table.Mapping
+	own, warningLists command.List
+	guard             guard.Guard
+	columns           table.Mapping
 }
 
 func newIntelFlags(e command.Env) *intelFlags {
 	f := &intelFlags{Flags: command.NewFlags(e)}
 	f.Var(&f.own, "own", "")
 	f.Var(&f.columns, "column", "")
-	f.Var(&f.lists, "warninglist", "")
+	f.Var(&f.warningLists, "warninglist", "")
 	f.BoolVar(&f.guard.Private, "private", false, "")
 	return f
 }
@@ -60,7 +60,7 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 			return nil, nil, command.Usagef("--own: %v", err)
 		}
 	}
-	for _, name := range f.lists {
+	for _, name := range f.warningLists {
 		if err := f.readWarningLists(ctx, name); err != nil {
 			return nil, nil, err
 		}
@@ -142,8 +142,8 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	var left document.Losses
-	values, err := flat.WriteList(io.Discard, c, &f.guard, &left)
+	var omitted document.Losses
+	values, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
 	if err != nil {
 		return err
 	}
@@ -156,12 +156,12 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 			"files":           readings,
 			"objects":         objects,
 			"for_sensors":     values,
-			"not_for_sensors": left.List(),
+			"not_for_sensors": omitted.List(),
 			"stored":          false,
 		})
 	}
 	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
-		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, left.List()))
+		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, omitted.List()))
 	return nil
 }
 
@@ -192,7 +192,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("--to wants one of %s", strings.Join(formats, ", "))
 	case *to == feed.MISPFeed && *out == "":
 		return command.Usagef("--to misp-feed wants --out FOLDER")
-	case *to != feed.List && len(f.own)+len(f.lists) > 0:
+	case *to != feed.List && len(f.own)+len(f.warningLists) > 0:
 		return command.Usagef(
 			"--own and --warninglist apply to --to list only: the other formats output the source unfiltered")
 	}

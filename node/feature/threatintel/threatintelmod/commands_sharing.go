@@ -20,10 +20,10 @@ func SetSharingRules(ctx context.Context, c *api.Client, r sharing.SharingRules)
 }
 
 // listAction returns the action that searches a list for the command's arguments.
-func listAction[T any](f *command.Flags, route string, states bool, text func(T) string) command.Action {
+func listAction[T any](f *command.Flags, route string, withStateFlag bool, text func(T) string) command.Action {
 	state := new(string)
 	limit := f.Int("limit", 50, "")
-	if states {
+	if withStateFlag {
 		f.StringVar(state, "state", "", "")
 	}
 	return func(ctx context.Context, c *api.Client) error {

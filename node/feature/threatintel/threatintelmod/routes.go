@@ -64,8 +64,8 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Need:    user.RightAlerts,
 		Summary: "Entries of the library, and its counts",
 	},
-		func(ctx context.Context, l *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
-			return l.List(ctx, *in)
+		func(ctx context.Context, intel *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
+			return intel.List(ctx, *in)
 		})
 	handleIntel(s, svc, api.Operation{
 		Method:  "GET",
@@ -75,9 +75,9 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Summary: "The indicators of policies, which are no part of the library",
 	},
 		func(
-			ctx context.Context, l *threatintel.Service, in *threatintel.IssuedFilter,
+			ctx context.Context, intel *threatintel.Service, in *threatintel.IssuedFilter,
 		) (threatintel.IssuedPage, error) {
-			return l.Issued(ctx, *in)
+			return intel.Issued(ctx, *in)
 		})
 	handleIntel(s, svc, api.Operation{
 		Method:  "GET",
@@ -86,8 +86,8 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Need:    user.RightAlerts,
 		Summary: "An indicator: who says so, and where it was seen",
 	},
-		func(_ context.Context, l *threatintel.Service, in *entryInput) (threatintel.Details, error) {
-			return l.Details(in.Key, in.Scope)
+		func(_ context.Context, intel *threatintel.Service, in *entryInput) (threatintel.Details, error) {
+			return intel.Details(in.Key, in.Scope)
 		})
 	handleIntel(s, svc, api.Operation{
 		Method:   "POST",
@@ -98,8 +98,8 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		BodyMax:  4 << 20,
 		Summary:  "Look values up",
 	},
-		func(_ context.Context, l *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
-			findings := l.LookupAll(in.Body.Values)
+		func(_ context.Context, intel *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
+			findings := intel.LookupAll(in.Body.Values)
 			return findings, shared.AddCandidates(findings)
 		})
 	handleIntel(s, svc, api.Operation{
@@ -111,8 +111,8 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Need:     user.RightTriage,
 		Summary:  "Ask the cloud services",
 	},
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
-			return l.QueryCloud(ctx, in.Body.Key)
+		func(ctx context.Context, intel *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
+			return intel.QueryCloud(ctx, in.Body.Key)
 		})
 	handleIntel(s, svc, api.Operation{
 		Method:   "POST",
@@ -122,8 +122,8 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Approval: user.ApprovePolicies,
 		Summary:  "Add, tag, dismiss or withdraw an indicator",
 	},
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
-			key, err := l.Decide(ctx, in.Body)
+		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
+			key, err := intel.Decide(ctx, in.Body)
 			return IntelKey{key}, err
 		})
 	handleIntel(s, svc, api.Operation{
@@ -135,8 +135,8 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		LongRunning: true,
 		BodyMax:     IntelFileBytesMax*4/3 + 4<<10,
 		Summary:     "Take a file into the library",
-	}, func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
-		return l.Import(ctx, in.Body)
+	}, func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
+		return intel.Import(ctx, in.Body)
 	})
 	handleIntel(s, svc, api.Operation{
 		Method:   "POST",
@@ -148,9 +148,9 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Summary:  "The library as a file",
 	},
 		func(
-			ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Export],
+			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Export],
 		) (threatintel.Exported, error) {
-			return l.Export(ctx, in.Body)
+			return intel.Export(ctx, in.Body)
 		})
 	templateRoute(s)
 	intelSourceRoutes(s, svc)
@@ -177,23 +177,23 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 		Need:    user.RightAlerts,
 		Summary: "Sources of intelligence, and how they fare",
 	},
-		func(_ context.Context, l *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
-			return l.Sources()
+		func(_ context.Context, intel *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
+			return intel.Sources()
 		})
 	handleIntel(s, svc,
 		change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
-		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
-			return struct{}{}, l.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
+		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
+			return struct{}{}, intel.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
 	handleIntel(s, svc,
 		change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
-		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (struct{}, error) {
-			return struct{}{}, l.RemoveSource(ctx, in.Name)
+		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
+			return struct{}{}, intel.RemoveSource(ctx, in.Name)
 		})
 	handleIntel(s, svc,
 		change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
-		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (struct{}, error) {
-			return struct{}{}, l.Undo(ctx, in.Name)
+		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
+			return struct{}{}, intel.Undo(ctx, in.Name)
 		})
 	handleIntel(s, svc, api.Operation{
 		Method:      "POST",
@@ -203,8 +203,8 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 		LongRunning: true,
 		Summary:     "Ask a feed now",
 	},
-		func(ctx context.Context, l *threatintel.Service, in *sourceInput) (threatintel.Update, error) {
-			return l.Pull(ctx, in.Name)
+		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (threatintel.Update, error) {
+			return intel.Pull(ctx, in.Name)
 		})
 }
 
