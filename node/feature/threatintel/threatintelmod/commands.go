@@ -362,6 +362,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				switch {
 				case f.Args[0] == "set":
 					return setIntelSource(ctx, c, f, s)
+				// Only "set" takes further arguments, so fall through to the usage error.
 				case len(f.Args) > 2:
 				case f.Args[0] == "pull":
 					progress := f.Env.Progress()

@@ -53,7 +53,8 @@ func newIntelFlags(e command.Env) *intelFlags {
 	return f
 }
 
-// read fills the guard and reads every file.
+// read loads the allowlists into the guard, which keeps the user's own and known benign values out of indicator lists.
+// It then reads every file into one collection.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
 	for _, value := range f.own {
 		if err := f.guard.Own(value); err != nil {
@@ -135,6 +136,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	in.Columns = f.columns
+	// A plain dry run needs no node and is done locally below.
 	if !in.DryRun || in.Source != "" || in.As != "" {
 		return f.importIntoNode(ctx, in)
 	}

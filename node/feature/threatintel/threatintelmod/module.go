@@ -62,6 +62,7 @@ func New(
 		triage:    triage,
 		cases:     cases,
 	}
+	// Let other nodes fetch the parts of the intelligence store that this node holds.
 	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
@@ -92,12 +93,12 @@ func (m *Module) open(h *module.Host) (err error) {
 		LeaderChanged: m.Cluster.LeaderWatch,
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
-		Issue: m.policy.IssueDraft,
-		Use:       func(d engine.Detector) { rules.Use("library", d) },
-		Raise:     m.Alerts.Raise,
-		Own:       m.ownValues,
-		Directory: m.dispatch.Service.Directory.View,
-		Notify:    m.dispatch.Service.Notifier.Send,
+		Issue:         m.policy.IssueDraft,
+		Use:           func(d engine.Detector) { rules.Use("library", d) },
+		Raise:         m.Alerts.Raise,
+		Own:           m.ownValues,
+		Directory:     m.dispatch.Service.Directory.View,
+		Notify:        m.dispatch.Service.Notifier.Send,
 	}
 	cfg.Below = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {

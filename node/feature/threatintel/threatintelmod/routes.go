@@ -31,7 +31,7 @@ type IntelValues struct {
 	Values []string `json:"values" maxItems:"10000" doc:"addresses, names, URLs, digests, or keys"`
 }
 
-// IntelKey names an entry.
+// IntelKey names an entry of the intelligence store by its key (kind:value) or by the bare value.
 type IntelKey struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value"`
 }

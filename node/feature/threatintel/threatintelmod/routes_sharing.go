@@ -25,13 +25,16 @@ const (
 // IntelShare is a request to share indicators with the sites above, or to withdraw them. Exactly one of Key, Source and
 // Alert must be set.
 type IntelShare struct {
+	// Key is an indicator's key or its bare value. Only a manually added entry can be shared this way, but any shared
+	// indicator can be withdrawn.
 	Key      string `json:"key,omitempty" maxLength:"4200" doc:"or a bare value: a manual entry; to withdraw, any shared indicator"`
 	Source   string `json:"source,omitempty" maxLength:"48" doc:"an imported source"`
 	Alert    string `json:"alert,omitempty" maxLength:"64" doc:"a group of alerts, whose attacker or file is confirmed as malicious"`
 	Withdraw bool   `json:"withdraw,omitempty"`
 }
 
-// CandidateDecision is a request to adopt or reject an item that sites below have reported.
+// CandidateDecision is a request to adopt or reject an item that sites below have reported. Key is an indicator's key
+// or bare value, or the incident number of a lesson.
 type CandidateDecision struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value; of a lesson, the number of its incident"`
 	Act string `json:"act" enum:"adopt,reject"`
@@ -91,6 +94,7 @@ func sharingRoutes(r *api.Router, m *Module) {
 
 func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
 	switch one := cmp.Or(s.Key, s.Source, s.Alert); {
+	// The first non-empty field equals the concatenation only if exactly one is set.
 	case one == "" || one != s.Key+s.Source+s.Alert:
 		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
 	case s.Source != "":

@@ -110,7 +110,8 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 				a := alertcodec.ToAPI(w, l.m.Site.String(), nil)
 				if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
 					f := sharing.Finding{
-						Group:  *feed.PartialGroup(&a),
+						Group: *feed.PartialGroup(&a),
+						// Take the first value, or "" if there is none.
 						Family: append(a.Metadata["malware_family"], "")[0],
 					}
 					f.ID = f.ComputeID()
