@@ -35,10 +35,10 @@ func failf(kind, format string, args ...any) error { return failure{kind, fmt.Er
 // update is one file of a source while it is being applied.
 type update struct {
 	source
-	content                    []byte
-	fetchedAt                  time.Time // when it was downloaded, here or for a package
-	offline, scheduled, shrink bool
-	result                     UpdateResult
+	content                         []byte
+	fetchedAt                       time.Time // when it was downloaded, here or for a package
+	offline, scheduled, allowShrink bool
+	result                          UpdateResult
 }
 
 // parseContent converts a source's published file into a policy body or a list of indicators, and counts its entries.
@@ -123,7 +123,7 @@ func (u *update) checkSize() error {
 			minEntries = 1
 		}
 	}
-	if u.result.Entries < minEntries && !u.shrink {
+	if u.result.Entries < minEntries && !u.allowShrink {
 		return failf(failShrunk, "it has %d entries, and had %d; if that is right, take it with --shrink",
 			u.result.Entries, u.Entries)
 	}
@@ -134,7 +134,7 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	if err := u.checkSize(); err != nil {
 		return err
 	}
-	done, err := s.cfg.Import(ctx, threatintel.Import{
+	imported, err := s.cfg.Import(ctx, threatintel.Import{
 		Source:  u.ID,
 		File:    u.ID,
 		Content: body,
@@ -142,11 +142,11 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 		Feed:    true,
 	})
 	u.result.State = stateUpdated
-	if done.New+done.Changed+done.Removed == 0 {
+	if imported.New+imported.Changed+imported.Removed == 0 {
 		u.result.State = stateUnchanged
 	}
 	var skipped api.SkippedRules
-	for _, l := range done.Losses {
+	for _, l := range imported.Losses {
 		skipped.Count += l.Count
 		if len(skipped.Reasons) < 20 {
 			skipped.Reasons = append(skipped.Reasons,
@@ -167,12 +167,12 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	}
 	sum := gmcrypto.SM3(body)
 	digest := hex.EncodeToString(sum[:])
-	state := ""
+	rolloutState := ""
 	if newest.Rollout != nil && newest.Rollout.Version == newest.Version {
-		state = newest.Rollout.State
+		rolloutState = newest.Rollout.State
 	}
 	switch {
-	case state == "paused":
+	case rolloutState == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
 		// a scheduled update does not reissue content that was rolled back
@@ -182,7 +182,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:
 		return failf(failRefused,
 			"the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
-	case state == "running" && u.scheduled:
+	case rolloutState == "running" && u.scheduled:
 		u.result.State = stateWaiting
 		return nil
 	}
@@ -193,7 +193,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		Targets:  slices.Clone(newest.Targets),
 		Terms:    newest.Terms,
 		Replaces: newest.Version,
-		Shrink:   u.shrink,
+		Shrink:   u.allowShrink,
 		Rollout:  u.Rollout,
 	}
 	if below, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {

@@ -32,7 +32,7 @@ type packageState struct {
 
 func (s *Service) loadPackageState() (packageState, error) {
 	const id = "site"
-	all, err := s.signers.All()
+	all, err := s.packageStates.All()
 	return *cmp.Or(all[id], &packageState{Head: docstore.Head{ID: id}}), err
 }
 
@@ -62,7 +62,7 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 			return fmt.Errorf("%w: the key %s", docstore.ErrUnknown, k.Fingerprint)
 		}
 		p.Keys = keys
-		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.signers.Put(&p))
+		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.packageStates.Put(&p))
 	})
 }
 
@@ -80,14 +80,14 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 	}
 	for _, u := range updates {
 		s.running.Store(u.ID, true)
-		var outcome error
+		var applyErr error
 		if u.Updated.After(u.fetchedAt) {
-			outcome = failf(failOlder, "what is in force was fetched at %s, after the package was made",
+			applyErr = failf(failOlder, "what is in force was fetched at %s, after the package was made",
 				beijing.Stamp(u.Updated))
 		} else {
-			outcome = s.apply(ctx, u)
+			applyErr = s.apply(ctx, u)
 		}
-		r, err := s.record(ctx, u, outcome)
+		r, err := s.record(ctx, u, applyErr)
 		s.running.Delete(u.ID)
 		if err != nil {
 			return nil, err
@@ -104,7 +104,7 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		}
 		p.Created = opened.Created
 		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339),
-			"applied; signed by "+opened.Signer.String(), s.signers.Put(&p))
+			"applied; signed by "+opened.Signer.String(), s.packageStates.Put(&p))
 	})
 }
 
@@ -136,23 +136,23 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 	}
 	for _, f := range opened.Files {
 		kind, name, _ := strings.Cut(f.Name, "/")
-		c, err := s.loadSource(name)
+		src, err := s.loadSource(name)
 		if err != nil {
 			return nil, nil, err
 		}
-		c.Kind = cmp.Or(c.Kind, kind)
-		if c.Kind != kind {
-			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, c.Kind)
+		src.Kind = cmp.Or(src.Kind, kind)
+		if src.Kind != kind {
+			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, src.Kind)
 		}
 		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, nil, docstore.Invalidf("%v", err)
 		}
 		updates = append(updates, &update{
-			source:    c,
-			content:   f.Content,
-			fetchedAt: opened.Created,
-			offline:   true,
-			shrink:    in.Shrink,
+			source:      src,
+			content:     f.Content,
+			fetchedAt:   opened.Created,
+			offline:     true,
+			allowShrink: in.Shrink,
 		})
 	}
 	return opened, updates, nil

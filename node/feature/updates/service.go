@@ -63,20 +63,20 @@ type Config struct {
 
 // Service updates the sources of one site.
 type Service struct {
-	cfg        Config
-	sources    *docstore.Collection[*source]
-	signers    *docstore.Collection[*packageState]
-	updateLock chan struct{} // held during an update
-	running    sync.Map      // names of the sources being updated
+	cfg           Config
+	sources       *docstore.Collection[*source]
+	packageStates *docstore.Collection[*packageState]
+	updateLock    chan struct{} // held during an update
+	running       sync.Map      // names of the sources being updated
 }
 
 // New returns a Service. Nothing is fetched on a schedule before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg:        cfg,
-		updateLock: make(chan struct{}, 1),
-		sources:    docstore.Open[*source](cfg.Docs, "update sources", sourcesMax),
-		signers:    docstore.Open[*packageState](cfg.Docs, "update packages", 1),
+		cfg:           cfg,
+		updateLock:    make(chan struct{}, 1),
+		sources:       docstore.Open[*source](cfg.Docs, "update sources", sourcesMax),
+		packageStates: docstore.Open[*packageState](cfg.Docs, "update packages", 1),
 	}
 }
 
@@ -122,9 +122,9 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 		return err
 	}
 	defer unlock()
-	c, err := s.loadSource(name)
-	if err == nil && c.Enabled && s.cfg.IsLeader() && !c.nextFetch().After(time.Now()) {
-		_, err = s.pull(ctx, &update{source: c, scheduled: true})
+	src, err := s.loadSource(name)
+	if err == nil && src.Enabled && s.cfg.IsLeader() && !src.nextFetch().After(time.Now()) {
+		_, err = s.pull(ctx, &update{source: src, scheduled: true})
 	}
 	return err
 }
@@ -137,18 +137,18 @@ func (s *Service) Pull(ctx context.Context, name string, shrink bool) (none Upda
 		return none, err
 	}
 	defer unlock()
-	c, err := s.loadSource(name)
+	src, err := s.loadSource(name)
 	if err != nil {
 		return none, err
 	}
-	if err := checkNameAndKind(name, c.Kind); err != nil {
+	if err := checkNameAndKind(name, src.Kind); err != nil {
 		return none, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
-	if !c.Enabled {
+	if !src.Enabled {
 		return none, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
 			"%s is turned off, and nothing is fetched from it", name)
 	}
-	return s.pull(ctx, &update{source: c, shrink: shrink})
+	return s.pull(ctx, &update{source: src, allowShrink: shrink})
 }
 
 func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
@@ -174,7 +174,7 @@ func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
 }
 
 // record stores an update's result in the source's document, and raises an alert if the update failed.
-func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateResult, error) {
+func (s *Service) record(ctx context.Context, u *update, updateErr error) (UpdateResult, error) {
 	r := u.result
 	if ctx.Err() != nil {
 		return r, ctx.Err()
@@ -182,36 +182,36 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 	r.Source = u.ID
 	r.At = time.Now()
 	r.Offline = u.offline
-	if outcome != nil {
-		f := failure{failRefused, outcome}
-		errors.As(outcome, &f)
+	if updateErr != nil {
+		f := failure{failRefused, updateErr}
+		errors.As(updateErr, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
 	}
 	var raise bool
 	err := docstore.Retry(func() error {
-		c, err := s.loadSource(u.ID)
-		if err != nil || c.Version == 0 && u.Version != 0 { // it was removed meanwhile
+		src, err := s.loadSource(u.ID)
+		if err != nil || src.Version == 0 && u.Version != 0 { // it was removed meanwhile
 			return err
 		}
-		raise = outcome != nil &&
-			(c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertRepeatInterval)
-		c.Kind, c.Last = u.Kind, &r
+		raise = updateErr != nil &&
+			(src.Last == nil || src.Last.Failure != r.Failure || time.Since(src.Alerted) >= alertRepeatInterval)
+		src.Kind, src.Last = u.Kind, &r
 		if raise {
-			c.Alerted = r.At
+			src.Alerted = r.At
 		}
-		if !u.offline && c.Endpoint == u.Endpoint {
-			c.Tried = r.At
+		if !u.offline && src.Endpoint == u.Endpoint {
+			src.Tried = r.At
 		}
 		if r.State == stateUpdated || r.State == stateUnchanged {
-			c.Updated = u.fetchedAt
-			c.Entries = r.Entries
-			c.Digest = u.Digest
+			src.Updated = u.fetchedAt
+			src.Entries = r.Entries
+			src.Digest = u.Digest
 		}
 		auditText := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
-		if outcome != nil {
+		if updateErr != nil {
 			auditText = "failed: " + r.Failure
 		}
-		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, auditText, s.sources.Put(&c))
+		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, auditText, s.sources.Put(&src))
 	})
 	if raise && err == nil {
 		s.cfg.Raise(alertOf(r))

@@ -160,14 +160,14 @@ func (s *source) hours() int { return cmp.Or(s.Hours, lookupKnown(s.ID).Hours, h
 
 // nextFetch returns when the source is next due.
 func (s *source) nextFetch() time.Time {
-	pause := time.Duration(s.hours()) * time.Hour
+	interval := time.Duration(s.hours()) * time.Hour
 	switch {
 	case s.Tried.IsZero() || s.Tried.After(time.Now()): // the clock was set back
 		return time.Now()
 	case s.Last != nil && (s.Last.State == stateFailed || s.Last.State == stateWaiting):
-		pause = min(pause, retryAfter)
+		interval = min(interval, retryAfter)
 	}
-	return s.Tried.Add(pause)
+	return s.Tried.Add(interval)
 }
 
 // loadSource returns a copy of a source's document, or a new one if there is none.
@@ -193,28 +193,28 @@ func (s *Service) List() (out Updates, err error) {
 	}
 	for _, name := range names {
 		k := lookupKnown(name)
-		c := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
-		shown := c.Endpoint.Redacted()
+		src := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
+		shown := src.Endpoint.Redacted()
 		row := UpdateSource{
 			Name:    name,
-			Kind:    c.Kind,
+			Kind:    src.Kind,
 			Title:   k.Title,
 			Licence: k.Licence,
 			Custom:  k.Name == "",
 			URL:     cmp.Or(shown.URL, k.URL),
 			OwnURL:  shown.URL != "",
 			Proxy:   shown.Proxy,
-			Enabled: c.Enabled,
-			Hours:   c.hours(),
-			AtOnce:  c.AtOnce,
-			Rollout: c.Rollout,
-			Entries: c.Entries,
-			Updated: c.Updated,
-			Last:    c.Last,
+			Enabled: src.Enabled,
+			Hours:   src.hours(),
+			AtOnce:  src.AtOnce,
+			Rollout: src.Rollout,
+			Entries: src.Entries,
+			Updated: src.Updated,
+			Last:    src.Last,
 		}
 		_, row.Running = s.running.Load(name)
-		if c.Enabled {
-			row.Next = c.nextFetch()
+		if src.Enabled {
+			row.Next = src.nextFetch()
 		}
 		out.Sources = append(out.Sources, row)
 	}
@@ -226,70 +226,70 @@ func (s *Service) List() (out Updates, err error) {
 
 // Set changes or adds a source. Only the operator may point a source at the node's own machine. A secret is never sent
 // to an address other than the one that it was entered for.
-func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, operator bool) error {
-	if to.Local && !operator {
+func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings, isOperator bool) error {
+	if settings.Local && !isOperator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
 	}
 	return docstore.Retry(func() error {
-		c, err := s.loadSource(name)
+		src, err := s.loadSource(name)
 		if err != nil {
 			return err
 		}
-		c.Kind = cmp.Or(c.Kind, to.Kind)
-		if to.Kind != "" && to.Kind != c.Kind {
-			return docstore.Invalidf("%s is of the kind %s", name, c.Kind)
+		src.Kind = cmp.Or(src.Kind, settings.Kind)
+		if settings.Kind != "" && settings.Kind != src.Kind {
+			return docstore.Invalidf("%s is of the kind %s", name, src.Kind)
 		}
-		if err := checkNameAndKind(name, c.Kind); err != nil {
+		if err := checkNameAndKind(name, src.Kind); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
-		before := c
-		c.apply(to)
-		if e := c.endpoint(); c.Enabled || e.URL != "" {
+		before := src
+		src.apply(settings)
+		if e := src.endpoint(); src.Enabled || e.URL != "" {
 			if err := e.Check(); err != nil {
 				return docstore.Invalidf("%v", err)
 			}
 		}
-		if to.Rollout != nil {
-			if err := s.cfg.Policies.CheckPlan(ctx, c.Kind, name, to.Rollout); err != nil {
+		if settings.Rollout != nil {
+			if err := s.cfg.Policies.CheckPlan(ctx, src.Kind, name, settings.Rollout); err != nil {
 				return err
 			}
 		}
-		if c.Endpoint != before.Endpoint || !before.Enabled {
-			c.Tried = time.Time{}
+		if src.Endpoint != before.Endpoint || !before.Enabled {
+			src.Tried = time.Time{}
 		}
-		auditText := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(),
-			c.endpoint().Redacted().URL)
-		return s.cfg.Docs.Commit(ctx, "update source "+name, auditText, s.sources.Put(&c))
+		auditText := fmt.Sprintf("set: enabled %t, every %d hours, from %s", src.Enabled, src.hours(),
+			src.endpoint().Redacted().URL)
+		return s.cfg.Docs.Commit(ctx, "update source "+name, auditText, s.sources.Put(&src))
 	})
 }
 
-func (s *source) apply(to UpdateSettings) {
-	s.Hours = cmp.Or(to.Hours, s.Hours)
-	if to.Enabled != nil {
-		s.Enabled = *to.Enabled
+func (s *source) apply(settings UpdateSettings) {
+	s.Hours = cmp.Or(settings.Hours, s.Hours)
+	if settings.Enabled != nil {
+		s.Enabled = *settings.Enabled
 	}
-	if to.AtOnce != nil {
-		s.AtOnce = *to.AtOnce
+	if settings.AtOnce != nil {
+		s.AtOnce = *settings.AtOnce
 	}
-	if to.Rollout != nil {
-		s.Rollout, s.AtOnce = to.Rollout, false
+	if settings.Rollout != nil {
+		s.Rollout, s.AtOnce = settings.Rollout, false
 	}
 	old := s.Endpoint
-	if to.DefaultURL {
+	if settings.DefaultURL {
 		old = client.Endpoint{}
 	}
 	// a different party could read the request, so drop the credentials
-	if to.URL != "" || to.Proxy != "" && to.Proxy != old.Proxy || to.Roots != "" {
+	if settings.URL != "" || settings.Proxy != "" && settings.Proxy != old.Proxy || settings.Roots != "" {
 		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
 	}
 	s.Endpoint = client.Endpoint{
-		URL:    cmp.Or(to.URL, old.URL),
-		Proxy:  cmp.Or(to.Proxy, old.Proxy),
-		Roots:  cmp.Or(to.Roots, old.Roots),
-		Local:  to.Local || old.Local,
-		User:   cmp.Or(to.User, old.User),
-		Header: cmp.Or(to.Header, old.Header),
-		Secret: cmp.Or(to.Secret, old.Secret),
+		URL:    cmp.Or(settings.URL, old.URL),
+		Proxy:  cmp.Or(settings.Proxy, old.Proxy),
+		Roots:  cmp.Or(settings.Roots, old.Roots),
+		Local:  settings.Local || old.Local,
+		User:   cmp.Or(settings.User, old.User),
+		Header: cmp.Or(settings.Header, old.Header),
+		Secret: cmp.Or(settings.Secret, old.Secret),
 	}
 }
 
