@@ -32,7 +32,8 @@ func (f failure) Error() string { return f.err.Error() }
 
 func failf(kind, format string, args ...any) error { return failure{kind, fmt.Errorf(format, args...)} }
 
-// update is one file of a source while it is being applied.
+// update is one file of a source while it is being applied. The embedded source describes the previous update, and
+// result describes this one.
 type update struct {
 	source
 	content                         []byte
@@ -78,6 +79,7 @@ func countEntries(kind string, body []byte) (n int, err error) {
 	case policy.KindRuleset:
 		lastLine := bytes.Count(body, []byte("\n")) + 1
 		rule.Read("", string(body), func(*rule.Rule) { n++ }, func(p *rule.Problem) {
+			// A syntax error in the last line suggests a truncated download. Other bad rules are skipped later.
 			if p.Pos.Line == lastLine {
 				err = fmt.Errorf("the file ends in the middle of a rule, in line %d", lastLine)
 			}
@@ -199,6 +201,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	if below, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
 		return err
 	} else if below && r.Rollout == nil {
+		// By default, roll out to 25% of the sites first.
 		r.Rollout = &api.RolloutPlan{Shares: []int{25}}
 	}
 	if u.AtOnce {

@@ -14,26 +14,30 @@ const UpdatePackageBytesMax = 64 << 20
 type Updates struct {
 	Sources []UpdateSource `json:"sources"`
 	Keys    []UpdateKey    `json:"keys" doc:"that may sign offline packages"`
-	Package time.Time      `json:"package,omitzero" doc:"when the last package that was applied was made"`
+	// Package is the creation time of the last offline package that was applied.
+	Package time.Time `json:"package,omitzero" doc:"when the last package that was applied was made"`
 }
 
 // UpdateSource is one source, without its secrets.
 type UpdateSource struct {
+	// Name is also the name of the policy or threat intelligence source that receives the content.
 	Name    string `json:"name" doc:"also that of the policy, or of the source of intelligence, which it fills"`
 	Kind    string `json:"kind" enum:"ruleset,sigma,catalog,indicators"`
 	Title   string `json:"title,omitempty"`
 	Licence string `json:"licence,omitempty"`
 	Custom  bool   `json:"custom,omitempty" doc:"the site has added it"`
-	URL     string `json:"url,omitempty" doc:"of the site's own address only scheme and host"`
-	OwnURL  bool   `json:"own_url,omitempty"`
-	Proxy   string `json:"proxy,omitempty"`
+	// If the site has set its own URL (OwnURL), only the scheme and host are shown.
+	URL    string `json:"url,omitempty" doc:"of the site's own address only scheme and host"`
+	OwnURL bool   `json:"own_url,omitempty"`
+	Proxy  string `json:"proxy,omitempty"`
 
 	Enabled bool             `json:"enabled" doc:"it is fetched on a schedule"`
 	Hours   int              `json:"hours"`
 	AtOnce  bool             `json:"at_once,omitempty" doc:"updates go everywhere without waves"`
 	Rollout *api.RolloutPlan `json:"rollout,omitempty" doc:"absent: a quarter of the sites, then all"`
 
-	Entries int           `json:"entries" doc:"of the last update that was taken"`
+	Entries int `json:"entries" doc:"of the last update that was taken"`
+	// Updated is when the last applied update was fetched, or when its package was created.
 	Updated time.Time     `json:"updated,omitzero" doc:"when that was fetched, or its package made"`
 	Next    time.Time     `json:"next,omitzero"`
 	Running bool          `json:"running,omitempty" doc:"the answering node is updating it now"`
@@ -42,9 +46,10 @@ type UpdateSource struct {
 
 // UpdateResult is the result of one attempt to update a source.
 type UpdateResult struct {
-	Source  string            `json:"source"`
-	At      time.Time         `json:"at"`
-	Offline bool              `json:"offline,omitempty" doc:"from a package"`
+	Source  string    `json:"source"`
+	At      time.Time `json:"at"`
+	Offline bool      `json:"offline,omitempty" doc:"from a package"`
+	// The state "waiting" means that the previous update is still being rolled out.
 	State   string            `json:"state" enum:"updated,unchanged,waiting,failed" doc:"waiting: for the roll-out of the update before"`
 	Failure string            `json:"failure,omitempty" enum:",unreachable,empty,damaged,shrunk,refused,paused,older"`
 	Error   string            `json:"error,omitempty"`

@@ -183,6 +183,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 	r.At = time.Now()
 	r.Offline = u.offline
 	if updateErr != nil {
+		// An error that carries no kind of failure counts as failRefused.
 		f := failure{failRefused, updateErr}
 		errors.As(updateErr, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
