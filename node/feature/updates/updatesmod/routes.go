@@ -16,7 +16,7 @@ const (
 	RouteUpdatePackage = RouteUpdates + "/package"
 )
 
-func updateRoutes(s *api.Router, svc *updates.Service) {
+func updateRoutes(router *api.Router, svc *updates.Service) {
 	const tag = "updates"
 	change := func(method, path, id, summary string) api.Operation {
 		return api.Operation{
@@ -28,21 +28,21 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 			Approval: user.ApprovePolicies,
 		}
 	}
-	type which struct {
+	type nameInput struct {
 		Name string `path:"name" maxLength:"48"`
 	}
-	type set struct {
+	type setInput struct {
 		Name string `path:"name" maxLength:"48"`
 		Body updates.UpdateSettings
 	}
-	type pull struct {
+	type pullInput struct {
 		Name string `path:"name" maxLength:"48"`
 		Body updates.UpdatePull
 	}
-	type key struct {
+	type keyInput struct {
 		Fingerprint string `path:"fingerprint" maxLength:"200"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteUpdates,
 		ID:      "updates",
@@ -50,36 +50,36 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 		Summary: "Sources of rules and data, and their last results",
 	},
 		func(context.Context, *api.NoInput) (updates.Updates, error) { return svc.List() })
-	api.Handle(s, tag,
+	api.Handle(router, tag,
 		change("POST", RouteUpdateSource, "set-update-source", "Turn a source on or off, change it, or add one"),
-		func(ctx context.Context, in *set) (struct{}, error) {
+		func(ctx context.Context, in *setInput) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Set(ctx, in.Name, in.Body, api.CallerOf(ctx).Local()))
 		})
-	api.Handle(s, tag,
+	api.Handle(router, tag,
 		change("DELETE", RouteUpdateSource,
 			"remove-update-source", "Forget the settings of a source; what it has brought stays in force"),
-		func(ctx context.Context, in *which) (struct{}, error) {
+		func(ctx context.Context, in *nameInput) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Remove(ctx, in.Name))
 		})
-	now := change("POST", RouteUpdateSource+"/pull", "pull-update-source", "Update a source now")
-	now.LongRunning = true
-	api.Handle(s, tag, now, func(ctx context.Context, in *pull) (updates.UpdateResult, error) {
+	pullOp := change("POST", RouteUpdateSource+"/pull", "pull-update-source", "Update a source now")
+	pullOp.LongRunning = true
+	api.Handle(router, tag, pullOp, func(ctx context.Context, in *pullInput) (updates.UpdateResult, error) {
 		out, err := svc.Pull(ctx, in.Name, in.Body.Shrink)
 		return out, api.StoreProblem(err)
 	})
-	api.Handle(s, tag, change("POST", RouteUpdateKeys, "trust-update-key", "Trust a key to sign offline packages"),
+	api.Handle(router, tag, change("POST", RouteUpdateKeys, "trust-update-key", "Trust a key to sign offline packages"),
 		func(ctx context.Context, in *api.Body[updates.UpdateKey]) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Trust(ctx, in.Body, true))
 		})
-	api.Handle(s, tag, change("DELETE", RouteUpdateKeys+"/{fingerprint}", "distrust-update-key", "Stop trusting a key"),
-		func(ctx context.Context, in *key) (struct{}, error) {
+	api.Handle(router, tag, change("DELETE", RouteUpdateKeys+"/{fingerprint}", "distrust-update-key", "Stop trusting a key"),
+		func(ctx context.Context, in *keyInput) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Trust(ctx, updates.UpdateKey{Fingerprint: in.Fingerprint}, false))
 		})
 	upload := change("POST", RouteUpdatePackage, "import-update-package", "Apply an offline package")
 	upload.LongRunning = true
 	upload.Audited = true
 	upload.BodyMax = updates.UpdatePackageBytesMax*4/3 + 4<<10
-	api.Handle(s, tag, upload,
+	api.Handle(router, tag, upload,
 		func(ctx context.Context, in *api.Body[updates.UpdatePackage]) ([]updates.UpdateResult, error) {
 			out, err := svc.Import(ctx, in.Body)
 			return out, api.StoreProblem(err)
