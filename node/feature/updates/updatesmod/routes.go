@@ -78,6 +78,7 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 	upload := change("POST", RouteUpdatePackage, "import-update-package", "Apply an offline package")
 	upload.LongRunning = true
 	upload.Audited = true
+	// The package is base64-encoded in a JSON body.
 	upload.BodyMax = updates.UpdatePackageBytesMax*4/3 + 4<<10
 	api.Handle(router, tag, upload,
 		func(ctx context.Context, in *api.Body[updates.UpdatePackage]) ([]updates.UpdateResult, error) {
