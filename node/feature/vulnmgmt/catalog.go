@@ -29,23 +29,23 @@ func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
 
 // Build implements policy.Builder. Where policies disagree, that of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k := &activeCatalog{Catalog: catalog.New()}
+	next := &activeCatalog{Catalog: catalog.New()}
 	refused := map[policy.Key]string{}
 	for _, d := range slices.Backward(docs) {
 		if policy.Empty(d.Body) {
 			continue
 		}
-		if _, err := k.Read(bytes.NewReader(d.Body)); err != nil {
+		if _, err := next.Read(bytes.NewReader(d.Body)); err != nil {
 			refused[d.Key] = err.Error()
 		}
-		for _, p := range k.Packages[len(k.packages):] {
-			k.packages = append(k.packages, Package{d.Issuer, d.Name, p})
+		for _, p := range next.Packages[len(next.packages):] {
+			next.packages = append(next.packages, Package{d.Issuer, d.Name, p})
 		}
 	}
 	return func(context.Context) (int, error) {
-		k.edition, k.entryCount = k.Edition(), k.Len()
-		svc.catalog.Store(k)
+		next.edition, next.entryCount = next.Edition(), next.Len()
+		svc.catalog.Store(next)
 		svc.wakeRun()
-		return k.entryCount, nil
+		return next.entryCount, nil
 	}, refused
 }

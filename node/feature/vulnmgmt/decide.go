@@ -24,15 +24,15 @@ type Decision struct {
 
 // apply records the decision in a vulnerability's tracking state. A nil Decision clears the false-positive and accepted
 // marks.
-func (d *Decision) apply(c *tracking) {
-	c.FalsePositive = d != nil && d.State == FalsePositive
-	c.Accepted = 0
+func (d *Decision) apply(t *tracking) {
+	t.FalsePositive = d != nil && d.State == FalsePositive
+	t.Accepted = 0
 	switch {
 	case d == nil:
 	case d.State == Accepted:
-		c.Accepted = d.Until.UnixMilli()
+		t.Accepted = d.Until.UnixMilli()
 	case d.State == Fixed:
-		c.markFixed(d.Changed)
+		t.markFixed(d.Changed)
 	}
 }
 
@@ -75,9 +75,9 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}); err != nil {
 		return row, err
 	}
-	if err := svc.rebuild(func(c *tracking) {
-		if c.ID == id && v.State != Fixed && c.Fixed != 0 && c.Seen != 0 { // a source still reports it
-			c.Fixed, c.Ticket = 0, ""
+	if err := svc.rebuild(func(t *tracking) {
+		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 { // a source still reports it
+			t.Fixed, t.Ticket = 0, ""
 		}
 	}, row.Host); err != nil {
 		return row, err

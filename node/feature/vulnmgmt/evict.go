@@ -24,25 +24,25 @@ func isPassive(source string) bool { return source == sourceAssets || source == 
 func (svc *Service) enableEviction() {
 	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Priority {
 		host, _, _ := strings.Cut(it.Key, "\n")
-		s, _, err := svc.hostRecords.Get(svc.cfg.Site, host)
+		record, _, err := svc.hostRecords.Get(svc.cfg.Site, host)
 		if err != nil || !isPassive(it.Value.Source) {
 			return lwwstore.Referenced
 		}
 		if len(it.Value.Findings) > 0 { // its host record may not be written yet
-			return max(svc.worthOf(host, s), lwwstore.Established)
+			return max(svc.evictionPriority(host, record), lwwstore.Established)
 		}
-		return svc.worthOf(host, s)
+		return svc.evictionPriority(host, record)
 	})
 	svc.hostRecords.Evict(hostsMax/2, func(it lwwstore.Item[hostRecord]) lwwstore.Priority {
-		return svc.worthOf(it.Key, it.Value)
+		return svc.evictionPriority(it.Key, it.Value)
 	})
 }
 
-func (svc *Service) worthOf(host string, s hostRecord) lwwstore.Priority {
+func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Priority {
 	addr, err := netip.ParseAddr(host)
-	if err != nil || s.Surveyed != 0 ||
-		slices.ContainsFunc(s.Entries, func(l entry) bool {
-			return l.Ticket != "" || l.Accepted != 0 || l.FalsePositive
+	if err != nil || record.Surveyed != 0 ||
+		slices.ContainsFunc(record.Entries, func(e entry) bool {
+			return e.Ticket != "" || e.Accepted != 0 || e.FalsePositive
 		}) {
 		return lwwstore.Referenced
 	}
@@ -50,7 +50,7 @@ func (svc *Service) worthOf(host string, s hostRecord) lwwstore.Priority {
 	if a := view.At(svc.cfg.Site, addr); err != nil || a.Entry != nil || a.Machine != nil {
 		return lwwstore.Referenced
 	}
-	if len(s.Entries) > 0 {
+	if len(record.Entries) > 0 {
 		return lwwstore.Established
 	}
 	return lwwstore.Transient
@@ -62,18 +62,18 @@ func (svc *Service) expireVanished(now time.Time) error {
 		if !h.Surveyed.IsZero() {
 			continue
 		}
-		s, _, err := svc.hostRecords.Get(svc.cfg.Site, h.Host)
+		record, _, err := svc.hostRecords.Get(svc.cfg.Site, h.Host)
 		if err != nil {
 			return err
 		}
-		if svc.worthOf(h.Host, s) == lwwstore.Referenced {
+		if svc.evictionPriority(h.Host, record) == lwwstore.Referenced {
 			continue
 		}
-		statements, err := svc.reportsOf(h.Host)
+		reports, err := svc.reportsOf(h.Host)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(statements, func(it lwwstore.Item[sourceReport]) bool {
+		if slices.ContainsFunc(reports, func(it lwwstore.Item[sourceReport]) bool {
 			return now.Sub(it.Value.At) < passiveRetention
 		}) {
 			continue
@@ -87,9 +87,9 @@ func (svc *Service) expireVanished(now time.Time) error {
 
 // wasEvicted reports whether a vulnerability is missing only because its source report was evicted, in which case it
 // must not count as fixed.
-func (r *mergedReports) wasEvicted(l entry) bool {
-	if l.Basis != "" {
+func (r *mergedReports) wasEvicted(e entry) bool {
+	if e.Basis != "" {
 		return r.Surveyed == 0 && !r.sources[sourceAssets]
 	}
-	return l.Tools == traffic.Source && !r.sources[traffic.Source]
+	return e.Tools == traffic.Source && !r.sources[traffic.Source]
 }

@@ -101,83 +101,83 @@ func basisOf(p vuln.Product) string {
 	return hashLetters(8, strconv.Itoa(int(p.Port)), p.Name, p.Version, p.CPE)
 }
 
-func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports, error) {
+func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReports, error) {
 	reports, err := svc.reportsOf(host)
 	if err != nil || len(reports) == 0 {
 		return nil, err
 	}
-	all := &mergedReports{sources: map[string]bool{}}
+	merged := &mergedReports{sources: map[string]bool{}}
 	if addr, err := netip.ParseAddr(host); err == nil {
-		all.Zone = svc.cfg.Zone(addr)
+		merged.Zone = svc.cfg.Zone(addr)
 	}
 	for _, it := range reports {
-		st := it.Value
-		all.sources[st.Source] = true
-		if !isPassive(st.Source) {
-			all.Surveyed = max(all.Surveyed, st.At.UnixMilli())
+		report := it.Value
+		merged.sources[report.Source] = true
+		if !isPassive(report.Source) {
+			merged.Surveyed = max(merged.Surveyed, report.At.UnixMilli())
 		}
-		all.Name, all.findings, all.products = cmp.Or(all.Name, st.Name), append(all.findings, st.Findings...),
-			append(all.products, st.Products...)
-		for _, p := range st.Products {
-			for _, f := range k.Affecting(p) {
-				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], basisOf(p), st.At, st.Source+": "+f.Evidence
-				all.findings = append(all.findings, f)
+		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name), append(merged.findings, report.Findings...),
+			append(merged.products, report.Products...)
+		for _, p := range report.Products {
+			for _, f := range cat.Affecting(p) {
+				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], basisOf(p), report.At, report.Source+": "+f.Evidence
+				merged.findings = append(merged.findings, f)
 			}
-			if len(all.findings) > 10*perHostMax {
+			if len(merged.findings) > 10*perHostMax {
 				svc.dropped.Add(1)
 				break
 			}
 		}
 	}
-	for _, f := range all.findings {
+	for _, f := range merged.findings {
 		for i, id := range f.IDs {
-			f.IDs[i] = k.Canonical(id)
+			f.IDs[i] = cat.Canonical(id)
 		}
 	}
-	for _, w := range vuln.Merge(all.findings) {
-		l := entryOf(w, all.findings)
-		l.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, w.ID, w.Subject) + portPart(w.Port, w.Protocol)
-		if l.Number == "" { // numbered vulnerabilities have public titles and need no masking
-			l.Title = svc.cfg.Mask(l.Title)
-			l.TitleZH = svc.cfg.Mask(l.TitleZH)
-			l.Component = svc.cfg.Mask(l.Component)
+	for _, vulnerability := range vuln.Merge(merged.findings) {
+		e := entryOf(vulnerability, merged.findings)
+		e.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, vulnerability.ID, vulnerability.Subject) + portPart(vulnerability.Port, vulnerability.Protocol)
+		if e.Number == "" { // numbered vulnerabilities have public titles and need no masking
+			e.Title = svc.cfg.Mask(e.Title)
+			e.TitleZH = svc.cfg.Mask(e.TitleZH)
+			e.Component = svc.cfg.Mask(e.Component)
 		}
-		all.Entries, all.members = append(all.Entries, l), append(all.members, w.Findings)
+		merged.Entries, merged.members = append(merged.Entries, e), append(merged.members, vulnerability.Findings)
 	}
-	return all, nil
+	return merged, nil
 }
 
-func entryOf(w vuln.Vulnerability, findings []vuln.Finding) entry {
-	l := entry{Definition: Definition{
-		Number:    truncate(w.ID, 40),
-		Title:     truncate(w.Title, 200),
+func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
+	e := entry{Definition: Definition{
+		Number:    truncate(vulnerability.ID, 40),
+		Title:     truncate(vulnerability.Title, 200),
 		Kind:      KindSoftware,
-		Severity:  w.Severity,
-		Port:      w.Port,
-		Protocol:  w.Protocol,
-		Tools:     truncate(strings.Join(w.Tools, " "), 200),
-		Potential: w.Status == vuln.Potential,
-		Exploit:   w.Exploit,
+		Severity:  vulnerability.Severity,
+		Port:      vulnerability.Port,
+		Protocol:  vulnerability.Protocol,
+		Tools:     truncate(strings.Join(vulnerability.Tools, " "), 200),
+		Potential: vulnerability.Status == vuln.Potential,
+		Exploit:   vulnerability.Exploit,
 	}}
-	for _, i := range w.Findings {
+	for _, i := range vulnerability.Findings {
 		f := &findings[i]
-		l.TitleZH = cmp.Or(l.TitleZH, truncate(f.TitleZH, 200))
-		l.FixedIn = cmp.Or(l.FixedIn, truncate(f.FixedIn, 100))
-		l.Component = cmp.Or(l.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
-		l.Local = l.Local || givesNoFoothold(f.Vector)
+		e.TitleZH = cmp.Or(e.TitleZH, truncate(f.TitleZH, 200))
+		e.FixedIn = cmp.Or(e.FixedIn, truncate(f.FixedIn, 100))
+		e.Component = cmp.Or(e.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
+		e.Local = e.Local || givesNoFoothold(f.Vector)
 		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()
-		l.First = min(cmp.Or(l.First, first), first)
-		l.Seen = max(l.Seen, f.Seen.UnixMilli())
+		e.First = min(cmp.Or(e.First, first), first)
+		e.Seen = max(e.Seen, f.Seen.UnixMilli())
 		for _, kind := range []string{KindConfiguration, KindPassword} {
 			if slices.Contains(f.Tags, kind) {
-				l.Kind = kind
+				e.Kind = kind
 			}
 		}
-		if l.Tools == catalog.Tool {
-			l.Basis = f.Check
+		if e.Tools == catalog.Tool {
+			e.Basis = f.Check
 		}
 	}
-	return l
+	return e
 }
 
 // givesNoFoothold reports whether a CVSS vector requires local or physical access, or affects only availability.
@@ -192,20 +192,20 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	byID := make(map[string]entry, len(old))
 	orphans := map[string]entry{}
 	present := make(map[string]bool, len(r.Entries))
-	for _, l := range r.Entries {
-		present[l.ID] = true
+	for _, e := range r.Entries {
+		present[e.ID] = true
 	}
-	for _, l := range old {
-		byID[l.ID] = l
-		if !present[l.ID] {
-			orphans[l.ID[:idPrefixLetters]] = l
+	for _, e := range old {
+		byID[e.ID] = e
+		if !present[e.ID] {
+			orphans[e.ID[:idPrefixLetters]] = e
 		}
 	}
-	for i, l := range r.Entries {
-		if o, ok := orphans[l.ID[:idPrefixLetters]]; ok && byID[l.ID].ID == "" &&
-			(o.Port == 0 || l.Port == 0 || o.Port == l.Port) {
-			r.Entries[i].ID = o.ID
-			delete(orphans, l.ID[:idPrefixLetters])
+	for i, e := range r.Entries {
+		if orphan, ok := orphans[e.ID[:idPrefixLetters]]; ok && byID[e.ID].ID == "" &&
+			(orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port) {
+			r.Entries[i].ID = orphan.ID
+			delete(orphans, e.ID[:idPrefixLetters])
 		}
 	}
 	return byID
@@ -213,48 +213,48 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 
 // carryOver copies the tracking state from the old entries, and decides the outcome of those that no source reports any
 // more.
-func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, out *Outcome) {
-	rest := r.reuseIDs(old)
+func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time, out *Outcome) {
+	unmatched := r.reuseIDs(old)
 	for i := range r.Entries {
-		l := &r.Entries[i]
-		o, known := rest[l.ID]
-		delete(rest, l.ID)
-		if known && (o.Fixed == 0 || l.Seen <= o.Fixed && o.Seen != 0) {
-			l.First = min(o.First, l.First)
-			l.Fixed = o.Fixed
-			l.Ticket = o.Ticket
+		e := &r.Entries[i]
+		prev, known := unmatched[e.ID]
+		delete(unmatched, e.ID)
+		if known && (prev.Fixed == 0 || e.Seen <= prev.Fixed && prev.Seen != 0) {
+			e.First = min(prev.First, e.First)
+			e.Fixed = prev.Fixed
+			e.Ticket = prev.Ticket
 		} else {
 			out.New++
 		}
 	}
 	var installed map[string]bool
-	for _, o := range old {
-		if _, missing := rest[o.ID]; !missing {
+	for _, prev := range old {
+		if _, missing := unmatched[prev.ID]; !missing {
 			continue
 		}
-		if o.Basis != "" && installed == nil {
+		if prev.Basis != "" && installed == nil {
 			installed = map[string]bool{}
 			for _, p := range r.products {
 				installed[basisOf(p)] = true
 			}
 		}
 		switch {
-		case o.Fixed != 0 && now.Sub(time.UnixMilli(o.Fixed)) > fixedRetention:
+		case prev.Fixed != 0 && now.Sub(time.UnixMilli(prev.Fixed)) > fixedRetention:
 			continue
-		case o.Fixed != 0:
-			o.Seen = 0
-		case r.wasEvicted(o):
+		case prev.Fixed != 0:
+			prev.Seen = 0
+		case r.wasEvicted(prev):
 			continue
-		case k.edition == 0 && installed[o.Basis]:
-		case installed[o.Basis], k.Canonical(o.Number) != o.Number:
+		case cat.edition == 0 && installed[prev.Basis]:
+		case installed[prev.Basis], cat.Canonical(prev.Number) != prev.Number:
 			// the catalogue has dropped or renumbered it, so it does not count as fixed
 			continue
 		default:
-			o.Fixed = now.UnixMilli()
-			o.Seen = 0
+			prev.Fixed = now.UnixMilli()
+			prev.Seen = 0
 			out.Fixed++
 		}
-		r.Entries = append(r.Entries, o)
+		r.Entries = append(r.Entries, prev)
 	}
 }
 
@@ -265,33 +265,33 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	if err != nil {
 		return err
 	}
-	k := svc.catalog.Load()
+	cat := svc.catalog.Load()
 	now := time.Now()
 	changed := map[string]hostRecord{}
 	for _, host := range hosts {
 		old, had, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
-		all, err := svc.mergeReports(host, k)
+		merged, err := svc.mergeReports(host, cat)
 		if err := cmp.Or(errOld, err); err != nil {
 			return fmt.Errorf("read what is known of %s: %w", host, err)
 		}
-		if all == nil {
+		if merged == nil {
 			continue
 		}
-		all.carryOver(old.Entries, k, now, out)
-		for i := range all.Entries {
-			c := &all.Entries[i].tracking
+		merged.carryOver(old.Entries, cat, now, out)
+		for i := range merged.Entries {
+			c := &merged.Entries[i].tracking
 			decisions[c.ID].apply(c)
 			if edit != nil {
 				edit(c)
 			}
 		}
-		out.Dropped += all.trimToFit()
-		if !had || all.Name != old.Name || all.Zone != old.Zone || all.Surveyed != old.Surveyed ||
-			!slices.Equal(all.Entries, old.Entries) {
-			changed[host] = all.hostRecord
+		out.Dropped += merged.trimToFit()
+		if !had || merged.Name != old.Name || merged.Zone != old.Zone || merged.Surveyed != old.Surveyed ||
+			!slices.Equal(merged.Entries, old.Entries) {
+			changed[host] = merged.hostRecord
 		}
 	}
-	if k.edition == 0 {
+	if cat.edition == 0 {
 		svc.writtenWithoutCatalog.Store(true)
 	}
 	if len(changed) == 0 {

@@ -42,24 +42,24 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 		return Imported{}, docstore.Invalidf("%v", err)
 	}
 	s, hosts, err := u.survey(report)
-	done := Imported{Tool: s.Source, Losses: report.Losses, Gaps: report.Gaps, Table: report.Table}
+	result := Imported{Tool: s.Source, Losses: report.Losses, Gaps: report.Gaps, Table: report.Table}
 	switch {
 	case u.Trial:
 		if err != nil {
-			done.Refusal = err.Error()
+			result.Refusal = err.Error()
 		}
 		if err := svc.load(); err != nil {
 			return Imported{}, err
 		}
-		hosts := len(svc.splitSurvey(s, hosts, &done.Outcome))
-		done.Hosts = hosts
-		done.Findings = len(s.Findings)
-		return done, nil
+		hosts := len(svc.splitSurvey(s, hosts, &result.Outcome))
+		result.Hosts = hosts
+		result.Findings = len(s.Findings)
+		return result, nil
 	case err != nil:
 		return Imported{}, docstore.Invalidf("%v", err)
 	}
-	done.Outcome, err = svc.ingest(ctx, s, hosts)
-	return done, err
+	result.Outcome, err = svc.ingest(ctx, s, hosts)
+	return result, err
 }
 
 // survey converts a report to a survey and the list of scanned hosts. An error means that the report must not be

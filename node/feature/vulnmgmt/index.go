@@ -80,9 +80,9 @@ func areValidTimes(milliseconds ...int64) bool {
 
 // isValid reports whether the entry is within the bounds of those that this program writes.
 func (e *entry) isValid() bool {
-	texts := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
+	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
 		len(e.Tools) + len(e.Ticket)
-	return len(e.ID) == idPrefixLetters+portLetters && texts <= 1200 && slices.Contains(kinds, e.Kind) &&
+	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= 1200 && slices.Contains(kinds, e.Kind) &&
 		areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
 }
 
@@ -114,29 +114,29 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		*count -= len(i.hosts[at].items)
 		i.bySite[it.Origin] -= len(i.hosts[at].items)
 	}
-	s := it.Value
-	if it.Deleted || !isValidName(it.Key) || !areValidTimes(s.Surveyed) {
+	record := it.Value
+	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.Surveyed) {
 		if had {
 			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}
-		return len(s.Entries)
+		return len(record.Entries)
 	}
-	limit := min(len(s.Entries), perHostMax, vulnerabilitiesMax-*count)
+	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
 	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
 		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
 	}
 	h := &Host{
 		Site:     it.Origin,
 		Host:     it.Key,
-		Zone:     truncate(s.Zone, 200),
-		Surveyed: timeFromMillis(s.Surveyed),
-		name:     truncate(s.Name, 255),
+		Zone:     truncate(record.Zone, 200),
+		Surveyed: timeFromMillis(record.Surveyed),
+		name:     truncate(record.Name, 255),
 		items:    make([]item, 0, limit),
 	}
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
-	for _, l := range s.Entries[:limit] {
-		if l.isValid() {
-			h.items = append(h.items, item{unique.Make(l.Definition), l.tracking})
+	for _, e := range record.Entries[:limit] {
+		if e.isValid() {
+			h.items = append(h.items, item{unique.Make(e.Definition), e.tracking})
 		}
 	}
 	i.bySite[it.Origin] += len(h.items)
@@ -146,7 +146,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	} else {
 		i.hosts = slices.Insert(i.hosts, at, h)
 	}
-	return len(s.Entries) - len(h.items)
+	return len(record.Entries) - len(h.items)
 }
 
 func (i *index) full() bool {

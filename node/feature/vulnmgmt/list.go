@@ -96,22 +96,22 @@ const (
 // search is a Filter, precompiled for matching against a million vulnerabilities.
 type search struct {
 	Filter
-	words       []string
-	network     netip.Prefix
-	state, only uint16
+	words               []string
+	network             netip.Prefix
+	stateMask, onlyMask uint16
 }
 
 func newSearch(f Filter) *search {
 	s := &search{
-		Filter: f,
-		words:  strings.Fields(strings.ToLower(f.Text)),
-		state:  cmp.Or(facetBit(f.State), needsFixMask),
-		only:   cmp.Or(facetBit(f.Only), anyState),
+		Filter:    f,
+		words:     strings.Fields(strings.ToLower(f.Text)),
+		stateMask: cmp.Or(facetBit(f.State), needsFixMask),
+		onlyMask:  cmp.Or(facetBit(f.Only), anyState),
 	}
 	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
-		s.state = anyState
+		s.stateMask = anyState
 	}
 	return s
 }
@@ -129,49 +129,49 @@ func (s *search) missingWords(texts ...string) (bits wordMask) {
 
 // List returns a page of vulnerabilities. It makes a single pass over them and does not sort them.
 func (svc *Service) List(f Filter) (Listing, error) {
-	g, err := svc.Ranking(f.Scope)
+	ranking, err := svc.Ranking(f.Scope)
 	if err != nil {
 		return Listing{}, err
 	}
-	out := Listing{Rows: []Row{}, Catalog: g.catalog.entryCount > 0}
+	out := Listing{Rows: []Row{}, Catalog: ranking.catalog.entryCount > 0}
 	s := newSearch(f)
 	top := topRanked{want: paging.End(f.Offset, f.Limit)}
 	byFacetMask := make([]int, 1<<len(facets))
 	groups := grouper{by: f.By, named: map[string]int{}}
-	var a lookup.Asset
-	for _, h := range g.Hosts {
+	var asset lookup.Asset
+	for _, h := range ranking.Hosts {
 		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
 			continue
 		}
-		a = g.Assets.At(h.Site, h.Addr)
-		label := a.Label()
-		zone := cmp.Or(zoneOf(h, &a), None)
+		asset = ranking.Assets.At(h.Site, h.Addr)
+		label := asset.Label()
+		zone := cmp.Or(zoneOf(h, &asset), None)
 		system := cmp.Or(label.System, None)
 		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
 			continue
 		}
 		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
-		for w := range g.Of(h, &a) {
-			if w.missingWords == unsearched {
-				w.missingWords = s.missingWords(w.Number, w.Alias, w.Title, w.TitleZH, w.Component, w.Tools)
+		for ranked := range ranking.Of(h, &asset) {
+			if ranked.missingWords == unsearched {
+				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH, ranked.Component, ranked.Tools)
 			}
-			if w.missingWords&hostMissing != 0 {
+			if ranked.missingWords&hostMissing != 0 {
 				continue
 			}
-			mask := w.facetMask()
+			mask := ranked.facetMask()
 			byFacetMask[mask]++
-			if mask&s.state != 0 && mask&s.only != 0 {
+			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
 				out.Total, hostGroup.Hosts = out.Total+1, 1
-				hostGroup.Levels[w.level-1]++
-				top.offer(&w)
+				hostGroup.Levels[ranked.level-1]++
+				top.offer(&ranked)
 			}
 		}
 		out.Hosts += hostGroup.Hosts
 		groups.add(hostGroup, zone, system)
 	}
-	for _, w := range top.page(f.Offset, f.Limit) {
-		out.Rows = append(out.Rows, g.Row(w))
+	for _, ranked := range top.page(f.Offset, f.Limit) {
+		out.Rows = append(out.Rows, ranking.Row(ranked))
 	}
 	out.Counts = s.count(byFacetMask)
 	out.Groups = groups.mostSevere()
@@ -181,12 +181,12 @@ func (svc *Service) List(f Filter) (Listing, error) {
 func (s *search) count(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
-		others, sum := s.state, 0
+		otherFilter, sum := s.stateMask, 0
 		if i < stateFacetCount {
-			others = s.only
+			otherFilter = s.onlyMask
 		}
 		for mask, n := range byFacetMask {
-			if mask&(1<<i) != 0 && uint16(mask)&others != 0 {
+			if mask&(1<<i) != 0 && uint16(mask)&otherFilter != 0 {
 				sum += n
 			}
 		}
@@ -197,28 +197,28 @@ func (s *search) count(byFacetMask []int) map[string]int {
 
 // topRanked keeps the most urgent of the vulnerabilities offered to it. Equal priorities stay in the order offered.
 type topRanked struct {
-	want, held, floor int
-	byPriority        [vuln.PriorityMax + 1][]Ranked
+	want, held, minPriority int
+	byPriority              [vuln.PriorityMax + 1][]Ranked
 }
 
-func (r *topRanked) offer(w *Ranked) {
-	priority := w.Priority
-	if r.held >= r.want && priority <= r.floor {
+func (r *topRanked) offer(ranked *Ranked) {
+	priority := ranked.Priority
+	if r.held >= r.want && priority <= r.minPriority {
 		return
 	}
-	r.byPriority[priority] = append(r.byPriority[priority], *w)
+	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
 	r.held = r.held + 1
-	for ; r.floor < vuln.PriorityMax && r.held-len(r.byPriority[r.floor]) >= r.want; r.floor++ {
-		r.held, r.byPriority[r.floor] = r.held-len(r.byPriority[r.floor]), nil
+	for ; r.minPriority < vuln.PriorityMax && r.held-len(r.byPriority[r.minPriority]) >= r.want; r.minPriority++ {
+		r.held, r.byPriority[r.minPriority] = r.held-len(r.byPriority[r.minPriority]), nil
 	}
 }
 
 func (r *topRanked) page(offset, limit int) (page []Ranked) {
 	place := 0
-	for _, equals := range slices.Backward(r.byPriority[:]) {
-		for i := range equals {
+	for _, samePriority := range slices.Backward(r.byPriority[:]) {
+		for i := range samePriority {
 			if paging.Contains(place, offset, limit) {
-				page = append(page, equals[i])
+				page = append(page, samePriority[i])
 			}
 			place++
 		}

@@ -67,27 +67,27 @@ func (d *EnrichedDefinition) GivesRemoteAccess() bool {
 }
 
 func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
-	k := r.enriched[handle]
-	if k != nil {
-		return k
+	def := r.enriched[handle]
+	if def != nil {
+		return def
 	}
-	k = &EnrichedDefinition{Definition: handle.Value(), missingWords: unsearched}
-	e := r.catalog.Entry(k.Number)
-	k.Alias = e.Alias
-	k.Exploited = e.Exploited
-	k.EPSS = e.EPSS
-	k.TitleZH = cmp.Or(k.TitleZH, e.TitleZH)
-	k.Severity, k.Local = cmp.Or(k.Severity, e.Severity), k.Local || givesNoFoothold(e.Vector)
-	if k.Title == k.Number {
-		k.Title = cmp.Or(e.Title, truncate(e.Description, 120), k.Title)
+	def = &EnrichedDefinition{Definition: handle.Value(), missingWords: unsearched}
+	catalogEntry := r.catalog.Entry(def.Number)
+	def.Alias = catalogEntry.Alias
+	def.Exploited = catalogEntry.Exploited
+	def.EPSS = catalogEntry.EPSS
+	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
+	def.Severity, def.Local = cmp.Or(def.Severity, catalogEntry.Severity), def.Local || givesNoFoothold(catalogEntry.Vector)
+	if def.Title == def.Number {
+		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
 	for i := range 4 {
-		k.priorities[i/2][i%2] = uint8(k.points(i/2 == 1, i%2 == 1).Sum())
+		def.priorities[i/2][i%2] = uint8(def.points(i/2 == 1, i%2 == 1).Sum())
 	}
-	k.level = uint8(Level(k.Severity))
-	k.facets = facetBit(max(k.Severity, vuln.Low).String()) | facetBit(k.Kind) | facetBit("exploited")*bit(k.Exploited)
-	r.enriched[handle] = k
-	return k
+	def.level = uint8(Level(def.Severity))
+	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) | facetBit("exploited")*bit(def.Exploited)
+	r.enriched[handle] = def
+	return def
 }
 
 // Ranked is one vulnerability with its priority in the context of its asset. A listing creates a million of them, so it
@@ -117,16 +117,16 @@ func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 		exposed := a.Exposed(0)
 		for i := range h.items {
 			it := &h.items[i]
-			w := Ranked{
+			ranked := Ranked{
 				EnrichedDefinition: r.enrich(it.definition),
 				State:              it.state(r.now),
 				important:          important,
 				host:               h,
 				tracking:           &it.tracking,
 			}
-			w.Exposed = exposed && a.Exposed(w.Port)
-			w.Priority = int(w.priorities[bit(w.Exposed)][bit(important)])
-			if !yield(w) {
+			ranked.Exposed = exposed && a.Exposed(ranked.Port)
+			ranked.Priority = int(ranked.priorities[bit(ranked.Exposed)][bit(important)])
+			if !yield(ranked) {
 				return
 			}
 		}
@@ -143,16 +143,16 @@ func bit(set bool) uint16 {
 // HostsWith returns the hosts that have a wanted vulnerability, whether or not it is fixed.
 func (r *Ranking) HostsWith(wanted func(*EnrichedDefinition) bool) map[*Host]bool {
 	hosts := map[*Host]bool{}
-	verdicts := map[unique.Handle[Definition]]bool{}
+	cache := map[unique.Handle[Definition]]bool{}
 	for _, h := range r.Hosts {
 		for i := range h.items {
 			definition := h.items[i].definition
-			is, cached := verdicts[definition]
+			matches, cached := cache[definition]
 			if !cached {
-				is = wanted(r.enrich(definition))
-				verdicts[definition] = is
+				matches = wanted(r.enrich(definition))
+				cache[definition] = matches
 			}
-			if is {
+			if matches {
 				hosts[h] = true
 			}
 		}
@@ -179,24 +179,24 @@ type Row struct {
 }
 
 // Row expands a Ranked into a Row.
-func (r *Ranking) Row(w Ranked) Row {
-	a := r.Assets.At(w.host.Site, w.host.Addr)
-	c := w.tracking
+func (r *Ranking) Row(ranked Ranked) Row {
+	a := r.Assets.At(ranked.host.Site, ranked.host.Addr)
+	track := ranked.tracking
 	return Row{
-		ID:                 c.ID,
-		Site:               w.host.Site,
-		Host:               w.host.Host,
+		ID:                 track.ID,
+		Site:               ranked.host.Site,
+		Host:               ranked.host.Host,
 		Asset:              a.Label(),
-		Zone:               zoneOf(w.host, &a),
-		EnrichedDefinition: *w.EnrichedDefinition,
-		Priority:           w.Priority,
-		Points:             w.points(w.Exposed, w.important),
-		State:              w.State,
-		Ticket:             c.Ticket,
-		First:              timeFromMillis(c.First),
-		Seen:               timeFromMillis(c.Seen),
-		Fixed:              timeFromMillis(c.Fixed),
-		Until:              timeFromMillis(c.Accepted),
+		Zone:               zoneOf(ranked.host, &a),
+		EnrichedDefinition: *ranked.EnrichedDefinition,
+		Priority:           ranked.Priority,
+		Points:             ranked.points(ranked.Exposed, ranked.important),
+		State:              ranked.State,
+		Ticket:             track.Ticket,
+		First:              timeFromMillis(track.First),
+		Seen:               timeFromMillis(track.Seen),
+		Fixed:              timeFromMillis(track.Fixed),
+		Until:              timeFromMillis(track.Accepted),
 	}
 }
 

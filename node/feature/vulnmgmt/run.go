@@ -60,7 +60,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		if len(svc.index.localHosts()) > 0 {
 			changed = svc.cfg.Cases.Log.Ledger.Watch()
 			poll = time.After(leaderPollInterval)
-			errs = append(errs, svc.review(ctx))
+			errs = append(errs, svc.rebuildIfDue(ctx))
 			if svc.cfg.IsLeader() {
 				errs = append(errs, svc.syncTickets(ctx, tickets))
 				if now := time.Now(); now.Sub(lastExpiry) > expireInterval {
@@ -86,27 +86,27 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// review records when all host records were last rebuilt, and with which catalogue edition.
-type review struct {
+// rebuildRecord records when all host records were last rebuilt, and with which catalogue edition.
+type rebuildRecord struct {
 	At      time.Time `json:"at"`
 	Edition uint64    `json:"edition"`
 }
 
-// review rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two nodes
+// rebuildIfDue rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two nodes
 // that wrote the same record concurrently may each have missed a source report.
-func (svc *Service) review(ctx context.Context) error {
+func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	const key = "last"
-	now := review{time.Now(), svc.catalog.Load().edition}
-	if now.Edition == 0 || !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
+	current := rebuildRecord{time.Now(), svc.catalog.Load().edition}
+	if current.Edition == 0 || !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
 		return nil
 	}
 	cycle, errCycle := svc.Cycle(ctx)
-	last, _, err := svc.reviews.Get(svc.cfg.Site, key)
+	last, _, err := svc.rebuilds.Get(svc.cfg.Site, key)
 	if err := errors.Join(errCycle, err); err != nil {
 		return err
 	}
-	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == now.Edition &&
-		now.At.Sub(last.At).Abs() < cycle.Every {
+	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == current.Edition &&
+		current.At.Sub(last.At).Abs() < cycle.Every {
 		return nil
 	}
 	for hosts := range slices.Chunk(svc.index.localHosts(), hostsPerBatch) {
@@ -118,5 +118,5 @@ func (svc *Service) review(ctx context.Context) error {
 			return err
 		}
 	}
-	return svc.reviews.Put(key, now)
+	return svc.rebuilds.Put(key, current)
 }

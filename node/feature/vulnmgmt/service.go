@@ -50,7 +50,7 @@ type Service struct {
 	cfg                   Config
 	sourceReports         *lwwstore.Collection[sourceReport]
 	hostRecords           *lwwstore.Collection[hostRecord]
-	reviews               *lwwstore.Collection[review]
+	rebuilds              *lwwstore.Collection[rebuildRecord]
 	decisions             *docstore.Collection[*Decision]
 	index                 index
 	load                  func() error
@@ -65,7 +65,7 @@ type Service struct {
 
 // New returns a Service. It loads no data until Run or the first query.
 func New(cfg Config) *Service {
-	r := &Service{
+	svc := &Service{
 		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
 		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{
 			Name:             "surveys",
@@ -76,24 +76,24 @@ func New(cfg Config) *Service {
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: hostsMax,
 		}),
-		reviews: lwwstore.NewCollection[review](cfg.Observations, lwwstore.Options{
+		rebuilds: lwwstore.NewCollection[rebuildRecord](cfg.Observations, lwwstore.Options{
 			Name:             "weakness-review",
 			MaxKeysPerOrigin: 1,
 		}),
 		decisions: docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
-	r.enableEviction()
-	r.Traffic = traffic.New(cfg.Inside, r.wakeRun)
-	r.catalog.Store(&activeCatalog{Catalog: catalog.New()})
-	r.load = sync.OnceValue(func() error {
-		return r.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
-			r.dropped.Add(uint64(r.index.put(it)))
+	svc.enableEviction()
+	svc.Traffic = traffic.New(cfg.Inside, svc.wakeRun)
+	svc.catalog.Store(&activeCatalog{Catalog: catalog.New()})
+	svc.load = sync.OnceValue(func() error {
+		return svc.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
+			svc.dropped.Add(uint64(svc.index.put(it)))
 			if it.Origin == cfg.Site {
-				r.wakeRun()
+				svc.wakeRun()
 			}
 		})
 	})
-	return r
+	return svc
 }
 
 // Dropped returns the number of findings and vulnerabilities dropped because of a limit, or because a site below sent

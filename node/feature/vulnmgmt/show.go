@@ -30,17 +30,17 @@ type Detail struct {
 // find looks up a vulnerability by ID. It searches this site first, so that a site below cannot shadow a local one.
 func (svc *Service) find(id string) (Row, error) {
 	for _, scope := range []string{svc.cfg.Site.String() + "!", ""} {
-		g, err := svc.Ranking(scope)
+		ranking, err := svc.Ranking(scope)
 		if err != nil {
 			return Row{}, err
 		}
-		for _, h := range g.Hosts {
+		for _, h := range ranking.Hosts {
 			if !slices.ContainsFunc(h.items, func(it item) bool { return it.ID == id }) {
 				continue
 			}
-			for w := range g.Of(h, new(g.Assets.At(h.Site, h.Addr))) {
-				if w.ID() == id {
-					return g.Row(w), nil
+			for ranked := range ranking.Of(h, new(ranking.Assets.At(h.Site, h.Addr))) {
+				if ranked.ID() == id {
+					return ranking.Row(ranked), nil
 				}
 			}
 		}
@@ -52,8 +52,8 @@ func (svc *Service) find(id string) (Row, error) {
 // passwords, so it is omitted unless raw is set.
 func (svc *Service) Show(id string, raw bool) (Detail, error) {
 	row, err := svc.find(id)
-	k := svc.catalog.Load()
-	e := k.Entry(row.Number)
+	cat := svc.catalog.Load()
+	e := cat.Entry(row.Number)
 	d := Detail{
 		Row:           row,
 		Here:          row.Site == svc.cfg.Site,
@@ -65,13 +65,13 @@ func (svc *Service) Show(id string, raw bool) (Detail, error) {
 		return d, err
 	}
 	decisions, errDecisions := svc.decisions.All()
-	all, err := svc.mergeReports(row.Host, k)
+	all, err := svc.mergeReports(row.Host, cat)
 	if err := cmp.Or(errDecisions, err); err != nil || all == nil {
 		return d, err
 	}
 	d.Decision = decisions[id]
-	for i, l := range all.Entries {
-		if l.ID[:idPrefixLetters] != id[:idPrefixLetters] || l.Port != row.Port {
+	for i, merged := range all.Entries {
+		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
 			continue
 		}
 		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
@@ -110,19 +110,19 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax,
 			list.Total)
 	}
-	k := svc.catalog.Load()
-	for _, w := range list.Rows {
+	cat := svc.catalog.Load()
+	for _, row := range list.Rows {
 		t.Rows = append(t.Rows, []string{
-			strconv.Itoa(w.Priority), w.Site.String(), w.Host, strconv.Itoa(int(w.Port)),
-			w.Asset.Name, w.Asset.System, w.Asset.Unit, w.Number,
-			cmp.Or(w.TitleZH, w.Title),
-			severitiesZH[w.Severity],
-			w.Component,
-			w.Advice(k.Entry(w.Number).Solution),
-			w.Tools,
-			statesZH[w.State],
-			w.Ticket,
-			w.First.In(duty.Zone).Format(time.DateOnly),
+			strconv.Itoa(row.Priority), row.Site.String(), row.Host, strconv.Itoa(int(row.Port)),
+			row.Asset.Name, row.Asset.System, row.Asset.Unit, row.Number,
+			cmp.Or(row.TitleZH, row.Title),
+			severitiesZH[row.Severity],
+			row.Component,
+			row.Advice(cat.Entry(row.Number).Solution),
+			row.Tools,
+			statesZH[row.State],
+			row.Ticket,
+			row.First.In(duty.Zone).Format(time.DateOnly),
 		})
 	}
 	return t, err

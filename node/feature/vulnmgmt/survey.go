@@ -119,16 +119,16 @@ func (svc *Service) splitSurvey(
 			out.Information++
 			continue
 		}
-		st := reportFor(f.Host)
-		st.Findings = append(st.Findings, trimFinding(f))
+		report := reportFor(f.Host)
+		report.Findings = append(report.Findings, trimFinding(f))
 	}
 	listed := map[vuln.Product]bool{}
 	for _, p := range products {
-		if st := reportFor(p.Host); !listed[p] {
+		if report := reportFor(p.Host); !listed[p] {
 			listed[p] = true
-			st.Products = append(st.Products, vuln.Product{
+			report.Products = append(report.Products, vuln.Product{
 				Port:     p.Port,
-				Protocol: transport(p.Port, p.Protocol),
+				Protocol: normalizeProtocol(p.Port, p.Protocol),
 				Name:     truncate(p.Name, 100),
 				Version:  truncate(p.Version, 100),
 				CPE:      truncate(p.CPE, 200),
@@ -146,7 +146,7 @@ func clampTime(t, limit time.Time) time.Time {
 	return t.UTC()
 }
 
-func transport(port uint16, protocol string) string {
+func normalizeProtocol(port uint16, protocol string) string {
 	if port == 0 {
 		return ""
 	}
@@ -163,7 +163,7 @@ func truncate(s string, bytes int) string {
 func trimFinding(f vuln.Finding) vuln.Finding {
 	f.Host = vuln.Host{}
 	f.CPEs = nil
-	f.Protocol = transport(f.Port, f.Protocol)
+	f.Protocol = normalizeProtocol(f.Port, f.Protocol)
 	f.Severity = min(max(f.Severity, vuln.Unrated), vuln.Critical)
 	f.Title = truncate(f.Title, 1000)
 	f.Description = truncate(f.Description, 2000)
@@ -182,14 +182,14 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 	grows := false
 	for _, host := range hosts {
 		for key, update := range reports[host] {
-			st, _, err := svc.sourceReports.Get(svc.cfg.Site, key)
+			report, _, err := svc.sourceReports.Get(svc.cfg.Site, key)
 			if err != nil {
 				return err
 			}
-			before := len(st.Findings)
-			st.merge(update, out)
-			all[key] = st
-			grows = grows || len(st.Findings) > before
+			before := len(report.Findings)
+			report.merge(update, out)
+			all[key] = report
+			grows = grows || len(report.Findings) > before
 		}
 	}
 	if grows && svc.index.full() {
@@ -261,7 +261,7 @@ func productKey(p vuln.Product) string {
 // trimToFit shrinks a report to the store's size limit, first by dropping descriptive text and then the least severe
 // findings. It returns the number of findings and products dropped.
 func (st *sourceReport) trimToFit() (dropped int) {
-	if fits(st, lwwstore.ValueMax) {
+	if fitsAsJSON(st, lwwstore.ValueMax) {
 		return 0
 	}
 	for i := range st.Findings {
@@ -272,7 +272,7 @@ func (st *sourceReport) trimToFit() (dropped int) {
 	return shrink(&st.Findings, lwwstore.ValueMax*5/8) + shrink(&st.Products, lwwstore.ValueMax/4)
 }
 
-func fits(v any, bytes int) bool {
+func fitsAsJSON(v any, bytes int) bool {
 	text, err := json.Marshal(v)
 	return err == nil && len(text) <= bytes
 }
@@ -280,7 +280,7 @@ func fits(v any, bytes int) bool {
 // shrink truncates a list until its JSON fits in the given size.
 func shrink[T any](list *[]T, bytes int) (dropped int) {
 	before := len(*list)
-	for !fits(*list, bytes) {
+	for !fitsAsJSON(*list, bytes) {
 		*list = (*list)[:len(*list)*3/4]
 	}
 	return before - len(*list)
@@ -313,8 +313,8 @@ func (svc *Service) Forget(host string) error {
 			docstore.ErrUnknown, host)
 	}
 	var keys []string
-	for _, st := range reports {
-		keys = append(keys, st.Key)
+	for _, report := range reports {
+		keys = append(keys, report.Key)
 	}
 	if err := svc.hostRecords.Delete(host); err != nil {
 		return err

@@ -77,16 +77,16 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
-	in := cases.Opening{
+	opening := cases.Opening{
 		Kind:     cases.KindTicket,
 		Source:   ticketSource,
 		Site:     worst.Site,
 		Address:  worst.Host,
 		Severity: Level(worst.Severity),
 	}
-	in.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title)
+	opening.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title)
 	if len(list) > 1 {
-		in.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
+		opening.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
 	}
 	var lines []string
 	for _, d := range list {
@@ -97,24 +97,24 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 		}
 		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name),
 			severitiesZH[d.Severity], d.Tools))
-		in.Tasks = append(in.Tasks, fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
-		in.Severity = min(in.Severity, Level(d.Severity))
+		opening.Tasks = append(opening.Tasks, fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
+		opening.Severity = min(opening.Severity, Level(d.Severity))
 	}
-	in.Text = strings.Join(lines, "\n")
+	opening.Text = strings.Join(lines, "\n")
 
 	// A site's own plan may lack this class and this field. The ticket then waits for a user to complete it.
 	plan := svc.cfg.Cases.Plans.InForce()
 	if _, ok := plan.Class(ticketClass); ok {
-		in.Class = ticketClass
+		opening.Class = ticketClass
 	}
 	for _, form := range plan.Forms {
 		for _, field := range form.Fields {
 			if form.EN == "incident notice" && field.Name == impactField {
-				in.Fields = map[string]string{impactField: impact(worst.Row)}
+				opening.Fields = map[string]string{impactField: impact(worst.Row)}
 			}
 		}
 	}
-	return in
+	return opening
 }
 
 func impact(w Row) string {
@@ -162,17 +162,17 @@ func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
 	return svc.find(id)
 }
 
-func (svc *Service) canRescan(h *Host, f Definition) bool {
-	return svc.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && f.Tools == catalog.Tool && f.Protocol == "tcp"
+func (svc *Service) canRescan(h *Host, def Definition) bool {
+	return svc.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && def.Tools == catalog.Tool && def.Protocol == "tcp"
 }
 
 // ticketState is the leader's cached view of an open ticket.
 type ticketState struct {
-	row     cases.Row
-	ids     []string
-	asked   time.Time // when the pending retest was requested; zero if there is none
-	passed  bool
-	scanned bool
+	row             cases.Row
+	ids             []string
+	retestRequested time.Time // when the pending retest was requested; zero if there is none
+	retestPassed    bool
+	scanned         bool
 }
 
 func newTicketState(v cases.View) *ticketState {
@@ -184,13 +184,13 @@ func newTicketState(v cases.View) *ticketState {
 			}
 		}
 	}
-	for _, l := range v.Timeline {
-		switch l.What.EN {
+	for _, event := range v.Timeline {
+		switch event.What.EN {
 		case retestAsked:
-			t.asked = l.Entered
+			t.retestRequested = event.Entered
 		case retested:
-			t.asked = time.Time{}
-			t.passed = l.Attrs["result"].EN == "passed"
+			t.retestRequested = time.Time{}
+			t.retestPassed = event.Attrs["result"].EN == "passed"
 		}
 	}
 	return t
@@ -227,15 +227,15 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 		}
 		errs = append(errs, svc.updateTicket(ctx, tickets[number]))
 	}
-	ended := map[string]string{}
+	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
 			if it := &h.items[i]; it.Ticket != "" && it.Fixed == 0 && open[it.Ticket].Number == "" {
-				ended[it.Ticket] = h.Host
+				closedTickets[it.Ticket] = h.Host
 			}
 		}
 	}
-	for number, host := range ended {
+	for number, host := range closedTickets {
 		errs = append(errs, svc.unlinkTicket(ctx, number, host))
 	}
 	return errors.Join(errs...)
@@ -254,17 +254,17 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		if !slices.Contains(t.ids, it.ID) {
 			continue
 		}
-		f := it.definition.Value()
-		switch name := cmp.Or(f.Number, truncate(cmp.Or(f.TitleZH, f.Title), 90)); {
+		def := it.definition.Value()
+		switch name := cmp.Or(def.Number, truncate(cmp.Or(def.TitleZH, def.Title), 90)); {
 		case it.Ticket == "":
 			return svc.linkTicket(t.row.Number, h.Host, t.ids)
 		case it.Fixed != 0:
 			fixed = append(fixed, name)
-		case t.asked.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
-		case it.Seen > t.asked.UnixMilli():
+		case t.retestRequested.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
+		case it.Seen > t.retestRequested.UnixMilli():
 			unfixed = append(unfixed, name)
-		case svc.canRescan(h, f):
-			ports = append(ports, f.Port)
+		case svc.canRescan(h, def):
+			ports = append(ports, def.Port)
 		}
 	}
 	result := func(word, text string, names []string) cases.Entry {
@@ -275,7 +275,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		}
 	}
 	switch {
-	case len(fixed) == len(t.ids) && t.passed:
+	case len(fixed) == len(t.ids) && t.retestPassed:
 		return svc.addEntry(ctx, t, cases.Entry{What: "closed"})
 	case len(fixed) == len(t.ids):
 		return svc.addEntry(ctx, t, result("passed", "复测未再发现：", fixed))
@@ -311,7 +311,7 @@ func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error
 	if !errors.Is(err, cases.ErrUnknown) && (err != nil || v.Closed.IsZero()) {
 		return err
 	}
-	passed := v.Outcome == "" && newTicketState(v).passed
+	passed := v.Outcome == "" && newTicketState(v).retestPassed
 	return svc.rebuild(func(c *tracking) {
 		if c.Ticket == number && passed {
 			c.markFixed(v.Closed)
