@@ -12,12 +12,13 @@ import (
 // activeCatalog merges the policies of kind "catalog" that are in force.
 type activeCatalog struct {
 	*catalog.Catalog
-	edition    uint64 // 0 until the node has applied its policies
+	edition    uint64 // identifies the catalogue's content; 0 until the node has applied its policies
 	entryCount int
 	packages   []Package
 }
 
-// Package is a warning's catalogue package, with the issuer and name of the policy that carried it.
+// Package is a set of catalogue entries distributed with a security warning, with the issuer and name of the policy
+// that carried it.
 type Package struct {
 	Issuer string `json:"issuer"`
 	Name   string `json:"name"`
@@ -27,7 +28,8 @@ type Package struct {
 // Packages lists the packages in force.
 func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
 
-// Build implements policy.Builder. Where policies disagree, that of the higher site wins.
+// Build implements policy.Builder. It returns a function that activates the merged catalogue and returns its entry
+// count, and the reason for each policy that could not be read. Where policies disagree, that of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	next := &activeCatalog{Catalog: catalog.New()}
 	refused := map[policy.Key]string{}

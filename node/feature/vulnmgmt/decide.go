@@ -8,11 +8,14 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Verdict is a user's judgement of a vulnerability.
+// Verdict is a user's decision about a vulnerability.
 type Verdict struct {
-	State  State     `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
-	Reason string    `json:"reason,omitempty" maxLength:"500"`
-	Until  time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
+	// The state "open" revokes a decision. "mended" records a fix that was verified manually, and holds until the
+	// vulnerability is reported again.
+	State  State  `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
+	Reason string `json:"reason,omitempty" maxLength:"500"`
+	// Until is the end of a risk acceptance. It must be within a year.
+	Until time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
 }
 
 // Decision is a stored verdict. Its ID is that of the vulnerability.
@@ -76,7 +79,7 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 		return row, err
 	}
 	if err := svc.rebuild(func(t *tracking) {
-		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 { // a source still reports it
+		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 { // a source still reports it, so any verdict but Fixed reopens it
 			t.Fixed, t.Ticket = 0, ""
 		}
 	}, row.Host); err != nil {

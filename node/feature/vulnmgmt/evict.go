@@ -38,6 +38,9 @@ func (svc *Service) enableEviction() {
 	})
 }
 
+// evictionPriority returns the eviction priority of a host. A host is never evicted if it is known by name, has been
+// scanned, has a ticket or a user's decision, or is a known asset. Of the others, those without vulnerabilities go
+// first.
 func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Priority {
 	addr, err := netip.ParseAddr(host)
 	if err != nil || record.Surveyed != 0 ||
@@ -88,6 +91,7 @@ func (svc *Service) expireVanished(now time.Time) error {
 // wasEvicted reports whether a vulnerability is missing only because its source report was evicted, in which case it
 // must not count as fixed.
 func (r *mergedReports) wasEvicted(e entry) bool {
+	// An entry with a Basis was inferred from a product version, which either a scan or a banner supplied.
 	if e.Basis != "" {
 		return r.Surveyed == 0 && !r.sources[sourceAssets]
 	}

@@ -17,8 +17,9 @@ import (
 
 // hostRecord holds the merged vulnerabilities of one host.
 type hostRecord struct {
-	Name     string  `json:"name,omitempty"`
-	Zone     string  `json:"zone,omitempty"`
+	Name string `json:"name,omitempty"`
+	Zone string `json:"zone,omitempty"`
+	// Surveyed is the time of the last active scan in Unix milliseconds, or 0 if there was none.
 	Surveyed int64   `json:"surveyed,omitempty"`
 	Entries  []entry `json:"lines,omitempty"`
 }
@@ -48,10 +49,13 @@ type Definition struct {
 	Protocol  string        `json:"protocol,omitempty"`
 	Component string        `json:"component,omitempty" doc:"with its version"`
 	FixedIn   string        `json:"fixed_in,omitempty"`
-	Tools     string        `json:"tools" doc:"who has found it, with spaces between"`
-	Potential bool          `json:"potential,omitempty" doc:"concluded from a version, not tried"`
-	Exploit   bool          `json:"exploit,omitempty" doc:"a tool knows of one"`
-	Local     bool          `json:"local,omitempty" doc:"it gives no foothold over the network"`
+	// Tools lists the tools that found it, separated by spaces.
+	Tools string `json:"tools" doc:"who has found it, with spaces between"`
+	// Potential means that it was inferred from a product version and not confirmed by a test.
+	Potential bool `json:"potential,omitempty" doc:"concluded from a version, not tried"`
+	// Exploit means that a tool knows of an exploit for it.
+	Exploit bool `json:"exploit,omitempty" doc:"a tool knows of one"`
+	Local   bool `json:"local,omitempty" doc:"it gives no foothold over the network"`
 }
 
 // tracking is the per-host state of a vulnerability. Times are Unix milliseconds.
@@ -80,6 +84,7 @@ func hashLetters(n int, of ...string) string {
 	return string(sum[:n])
 }
 
+// portPart encodes a port and its protocol as the last four letters of an ID, in base 26.
 func portPart(port uint16, protocol string) string {
 	n := int(port) + (1+slices.Index([]string{"tcp", "udp", "sctp"}, protocol))<<16
 	return string([]byte{'a' + byte(n%26), 'a' + byte(n/26%26), 'a' + byte(n/26/26%26), 'a' + byte(n/26/26/26)})
@@ -101,6 +106,8 @@ func basisOf(p vuln.Product) string {
 	return hashLetters(8, strconv.Itoa(int(p.Port)), p.Name, p.Version, p.CPE)
 }
 
+// mergeReports merges the source reports of a host, and adds the catalogue's findings for its products. It returns nil
+// if the host has no reports.
 func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReports, error) {
 	reports, err := svc.reportsOf(host)
 	if err != nil || len(reports) == 0 {
@@ -147,6 +154,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 	return merged, nil
 }
 
+// entryOf builds the entry of a merged vulnerability, whose Findings are indexes into findings.
 func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
 	e := entry{Definition: Definition{
 		Number:    truncate(vulnerability.ID, 40),
@@ -219,6 +227,7 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 		e := &r.Entries[i]
 		prev, known := unmatched[e.ID]
 		delete(unmatched, e.ID)
+		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
 		if known && (prev.Fixed == 0 || e.Seen <= prev.Fixed && prev.Seen != 0) {
 			e.First = min(prev.First, e.First)
 			e.Fixed = prev.Fixed
@@ -227,6 +236,8 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 			out.New++
 		}
 	}
+	// Now handle the old entries that no source reports any more. installed holds the Basis of each product that the
+	// host still has.
 	var installed map[string]bool
 	for _, prev := range old {
 		if _, missing := unmatched[prev.ID]; !missing {
@@ -245,6 +256,7 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 			prev.Seen = 0
 		case r.wasEvicted(prev):
 			continue
+		// The catalogue is not loaded yet and the product is still there, so the entry is kept unchanged.
 		case cat.edition == 0 && installed[prev.Basis]:
 		case installed[prev.Basis], cat.Canonical(prev.Number) != prev.Number:
 			// the catalogue has dropped or renumbered it, so it does not count as fixed

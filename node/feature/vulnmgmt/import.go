@@ -17,12 +17,19 @@ import (
 
 // Upload is a scanner's report, or a table of vulnerabilities.
 type Upload struct {
-	Content []byte        `json:"content" doc:"plain or compressed with gzip"`
-	Retest  bool          `json:"retest,omitempty" doc:"the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended"`
-	Tool    string        `json:"tool,omitempty" maxLength:"32" doc:"who wrote a report that is empty, or a plain table"`
-	Hosts   []string      `json:"hosts,omitempty" maxItems:"1000" doc:"that were scanned, though the report does not name them"`
+	Content []byte `json:"content" doc:"plain or compressed with gzip"`
+	// Retest declares the scan complete. Vulnerabilities that the same tool no longer finds on the scanned hosts count
+	// as fixed.
+	Retest bool `json:"retest,omitempty" doc:"the scan was as thorough as those before: what the same tool no longer finds on its hosts is mended"`
+	// Tool names the scanner if the report is empty or is a plain table.
+	Tool string `json:"tool,omitempty" maxLength:"32" doc:"who wrote a report that is empty, or a plain table"`
+	// Hosts lists scanned hosts that the report does not mention.
+	Hosts []string `json:"hosts,omitempty" maxItems:"1000" doc:"that were scanned, though the report does not name them"`
+	// Columns maps column headings to field names; an empty name skips the column. If it is set, the file is read as a
+	// plain table.
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"200" doc:"heading to field, or to an empty text to leave the column out; the file is then read as a plain table"`
-	Trial   bool          `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
+	// Trial requests a dry run, which stores nothing.
+	Trial bool `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
 }
 
 // Imported is the result of importing an Upload.

@@ -86,6 +86,7 @@ func (e *entry) isValid() bool {
 		areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
 }
 
+// index holds the host records of this site and of the sites below in memory.
 type index struct {
 	site identity.Site
 
@@ -171,6 +172,7 @@ func (i *index) hostsOf(wanted func(identity.Site) bool) (hosts []*Host) {
 	defer i.mu.RUnlock()
 	for from := 0; from < len(i.hosts); {
 		site := i.hosts[from].Site
+		// Appending a zero byte finds the first host of the next site.
 		to, _ := i.search(site+"\x00", "")
 		if wanted(site) {
 			hosts = append(hosts, i.hosts[from:to]...)

@@ -22,21 +22,25 @@ type Filter struct {
 	Host   string `query:"host" maxLength:"255" doc:"an address, a network or a name"`
 	Zone   string `query:"zone" maxLength:"256" doc:"- for none"`
 	System string `query:"system" maxLength:"256" doc:"- for none"`
-	State  string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
-	Only   string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
-	By     string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
-	Offset int    `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
-	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
+	// State defaults to the vulnerabilities that need a fix: open or ticketed. "mended" means fixed.
+	State string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
+	Only  string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
+	By    string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
+	// To get beyond the maximum offset, narrow the filter or export the table.
+	Offset int `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
+	Limit  int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
 // Listing is a page of vulnerabilities, with statistics for all that match the filter.
 type Listing struct {
-	Rows    []Row          `json:"rows" doc:"the most urgent first"`
-	Total   int            `json:"total"`
-	Hosts   int            `json:"hosts"`
-	Counts  map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
-	Groups  []Group        `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
-	Catalog bool           `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
+	Rows  []Row `json:"rows" doc:"the most urgent first"`
+	Total int   `json:"total"`
+	Hosts int   `json:"hosts"`
+	// Counts gives, for each value of Filter.State and Filter.Only, the total that choosing this value would yield.
+	Counts map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
+	Groups []Group        `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
+	// Catalog reports whether a vulnerability catalogue is in force.
+	Catalog bool `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
 }
 
 // Group counts the vulnerabilities of an asset, a zone or a system.
@@ -62,7 +66,8 @@ var (
 const (
 	stateFacetCount = 5 // the states are the first facets
 	anyState        = 1<<stateFacetCount - 1
-	needsFixMask    = 0b11
+	// needsFixMask has the bits of "open" and "ticketed".
+	needsFixMask = 0b11
 )
 
 // facetBit returns the bit of a facet, or 0 for an unknown name.
@@ -89,7 +94,8 @@ func (r *Ranked) facetMask() uint16 {
 type wordMask uint32
 
 const (
-	wordsMax            = 16
+	wordsMax = 16
+	// unsearched marks a definition whose missing words have not been computed yet.
 	unsearched wordMask = 1 << wordsMax
 )
 
@@ -116,6 +122,7 @@ func newSearch(f Filter) *search {
 	return s
 }
 
+// missingWords returns the bits of the search words that occur in none of the texts.
 func (s *search) missingWords(texts ...string) (bits wordMask) {
 	for i, word := range s.words {
 		if !slices.ContainsFunc(texts, func(text string) bool {
@@ -147,6 +154,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		label := asset.Label()
 		zone := cmp.Or(zoneOf(h, &asset), None)
 		system := cmp.Or(label.System, None)
+		// An empty filter field matches every host.
 		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
 			continue
 		}
@@ -178,6 +186,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	return out, nil
 }
 
+// count returns the total for each facet, given the number of vulnerabilities with each combination of facets. A state
+// is counted under the Only filter, and any other facet under the State filter.
 func (s *search) count(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
@@ -208,6 +218,7 @@ func (r *topRanked) offer(ranked *Ranked) {
 	}
 	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
 	r.held = r.held + 1
+	// Discard the lowest priority for as long as the higher ones alone hold enough vulnerabilities.
 	for ; r.minPriority < vuln.PriorityMax && r.held-len(r.byPriority[r.minPriority]) >= r.want; r.minPriority++ {
 		r.held, r.byPriority[r.minPriority] = r.held-len(r.byPriority[r.minPriority]), nil
 	}
@@ -226,6 +237,8 @@ func (r *topRanked) page(offset, limit int) (page []Ranked) {
 	return page
 }
 
+// grouper sums the counts of hosts by asset, zone or system. Groups beyond the groupsMax most severe are merged into
+// rest.
 type grouper struct {
 	by     string
 	groups []Group
@@ -239,6 +252,7 @@ func (g *grouper) add(host Group, zone, system string) {
 	case g.by == "" || host.Hosts == 0:
 		return
 	case g.by == "asset" && g.rest.Hosts > 0 && slices.Compare(host.Levels[:], g.groups[groupsMax-1].Levels[:]) <= 0:
+		// The groups have been trimmed before, and this host is no more severe than the last one kept.
 		g.rest.add(&host)
 		return
 	case g.by == "asset":
@@ -263,7 +277,7 @@ func (g *Group) add(more *Group) {
 	}
 }
 
-// trim merges all but the groupsMax most severe groups into p.rest.
+// trim merges all but the groupsMax most severe groups into g.rest.
 func (g *grouper) trim() {
 	slices.SortStableFunc(g.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
 	for ; len(g.groups) > groupsMax; g.groups = g.groups[:len(g.groups)-1] {

@@ -66,6 +66,7 @@ func (d *EnrichedDefinition) GivesRemoteAccess() bool {
 	return !d.Local && (d.Exploited || d.IsSevere() && d.Port != 0)
 }
 
+// enrich adds the catalogue's data to a definition, and caches the result.
 func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def := r.enriched[handle]
 	if def != nil {
@@ -81,6 +82,7 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	if def.Title == def.Number {
 		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
+	// Precompute the priority for each combination of exposed and important.
 	for i := range 4 {
 		def.priorities[i/2][i%2] = uint8(def.points(i/2 == 1, i%2 == 1).Sum())
 	}
@@ -114,6 +116,7 @@ func (r *Ranked) Span() (first, fixed time.Time) {
 func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
 		important := a.Important()
+		// Port 0 asks whether the asset is exposed at all.
 		exposed := a.Exposed(0)
 		for i := range h.items {
 			it := &h.items[i]
@@ -175,7 +178,8 @@ type Row struct {
 	First    time.Time   `json:"first"`
 	Seen     time.Time   `json:"seen,omitzero"`
 	Fixed    time.Time   `json:"mended,omitzero"`
-	Until    time.Time   `json:"until,omitzero" doc:"it is accepted"`
+	// Until is the end of a risk acceptance.
+	Until time.Time `json:"until,omitzero" doc:"it is accepted"`
 }
 
 // Row expands a Ranked into a Row.

@@ -25,12 +25,13 @@ type Cycle struct {
 	Title  string        `json:"title,omitempty"`
 }
 
-// Cycle returns the current cycle: a day, or an hour during a key period.
+// Cycle returns the current cycle: a day, or an hour during a key period (a declared time of heightened protection).
 func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	c := Cycle{Every: 24 * time.Hour}
 	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
 		Kind:  cases.KindPeriod,
 		State: "open",
+		// The "!" excludes the sites below.
 		Scope: svc.cfg.Site.String() + "!",
 	}, func(row *cases.Row) bool {
 		if row.Active {
@@ -92,8 +93,8 @@ type rebuildRecord struct {
 	Edition uint64    `json:"edition"`
 }
 
-// rebuildIfDue rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two nodes
-// that wrote the same record concurrently may each have missed a source report.
+// rebuildIfDue rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two
+// nodes that wrote the same record concurrently may each have missed a source report.
 func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	const key = "last"
 	current := rebuildRecord{time.Now(), svc.catalog.Load().edition}

@@ -35,9 +35,9 @@ type Config struct {
 	Cases        *cases.Engine
 	Inside       func(netip.Addr) bool
 	Zone         func(netip.Addr) string
-	// masks personal data in text that is replicated upward
+	// Mask masks personal data in text that is replicated upward.
 	Mask func(string) string
-	// returns once its survey is stored; nil: no scanner
+	// Rescan scans ports of an address, and returns once the findings are stored. It is nil if the node has no scanner.
 	Rescan   func(ctx context.Context, addr netip.Addr, ports []uint16) error
 	IsLeader func() bool
 	Logger   *slog.Logger

@@ -19,6 +19,8 @@ import (
 // Detail holds everything known about one vulnerability.
 type Detail struct {
 	Row
+	// Here reports whether the vulnerability belongs to this site. Only the owning site has the findings and can make
+	// decisions.
 	Here          bool           `json:"here" doc:"it is this site's, which alone has its findings and decides about it"`
 	Description   string         `json:"description,omitempty"`
 	DescriptionZH string         `json:"description_zh,omitempty"`

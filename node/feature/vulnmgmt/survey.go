@@ -27,10 +27,11 @@ type sourceReport struct {
 	Products []vuln.Product `json:"products,omitempty"`
 }
 
-// Outcome counts the changes made by a survey.
+// Outcome counts the changes made by a survey, which is a set of findings from one source.
 type Outcome struct {
-	Hosts       int `json:"hosts"`
-	Findings    int `json:"findings"`
+	Hosts    int `json:"hosts"`
+	Findings int `json:"findings"`
+	// New counts new and reopened vulnerabilities.
 	New         int `json:"new" doc:"weaknesses, also those that are back"`
 	Fixed       int `json:"mended"`
 	Information int `json:"information" doc:"findings that are no weakness, such as an open port: only their products are kept"`
@@ -115,6 +116,7 @@ func (svc *Service) splitSurvey(
 	for _, f := range s.Findings {
 		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
 		products = append(products, f.Products()...)
+		// Stands reports whether the finding's status means that it is still present.
 		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.Stands() {
 			out.Information++
 			continue
@@ -221,6 +223,8 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	for i := range update.Findings {
 		repeated[findingKey(&update.Findings[i])] = true
 	}
+	// Keep the stored findings that are newer than the update. Of the others, a full scan replaces all, and a partial
+	// scan only those that it repeats.
 	st.Findings = slices.DeleteFunc(st.Findings, func(f vuln.Finding) bool {
 		if f.Seen.After(update.At) {
 			newer[findingKey(&f)] = true
@@ -254,6 +258,7 @@ func findingKey(f *vuln.Finding) string {
 
 // productKey identifies a product regardless of its version.
 func productKey(p vuln.Product) string {
+	// After converting CPE 2.3 to the URI form, the first four fields are "cpe", part, vendor and product.
 	fields := strings.Split(strings.Replace(p.CPE, ":2.3:", ":/", 1), ":")
 	return fmt.Sprint(p.Port, p.Protocol, p.Name, fields[:min(len(fields), 4)])
 }

@@ -23,7 +23,7 @@ type Order struct {
 	Unit string   `json:"unit,omitempty" maxLength:"100" doc:"default: the owner of the address"`
 }
 
-// Terms that must match those of the emergency plan.
+// These terms must match those of the emergency plan, which defines the forms and steps of tickets.
 const (
 	ticketSource = "weakness"
 	ticketClass  = "网络漏洞事件"
@@ -212,6 +212,7 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	}); err != nil {
 		return err
 	}
+	// Drop the cached tickets that have changed or are no longer open.
 	maps.DeleteFunc(tickets, func(number string, t *ticketState) bool {
 		return !open[number].Changed.Equal(t.row.Changed) || open[number].Stage != t.row.Stage
 	})
@@ -260,6 +261,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 			return svc.linkTicket(t.row.Number, h.Host, t.ids)
 		case it.Fixed != 0:
 			fixed = append(fixed, name)
+		// There is nothing to retest if no retest is pending or the vulnerability needs no fix.
 		case t.retestRequested.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
 		case it.Seen > t.retestRequested.UnixMilli():
 			unfixed = append(unfixed, name)
