@@ -119,12 +119,12 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}
 	risks := &printdoc.Table{Columns: []string{"序号", "资产", "脆弱性", "价值", "威胁", "严重", "风险"}}
 	plan := &printdoc.Table{Columns: []string{"序号", "方式", "措施", "责任"}}
-	add := func(asset, what string, r risk.Rating, treatment, measure, owner string) {
+	add := func(asset, description string, r risk.Rating, treatment, measure, owner string) {
 		n := strconv.Itoa(len(risks.Rows) + 1)
 		risks.Rows = append(risks.Rows, []string{
 			n,
 			asset,
-			what,
+			description,
 			strconv.Itoa(r.Value),
 			strconv.Itoa(r.Threat),
 			strconv.Itoa(r.Weakness),
@@ -134,17 +134,17 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}
 	for _, a := range assets.Rows {
 		if a.Rating.Risk.Grade > 0 {
-			what, treatment, measure := a.treatment()
-			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+what, a.Rating, treatment, measure, a.Unit)
+			description, treatment, measure := a.treatment()
+			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
 		}
 	}
-	computed := len(risks.Rows)
+	assetRisks := len(risks.Rows)
 	for _, r := range entries {
 		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
 			assets.Grades[r.Rating.Risk.Grade-1]++
-			what := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
+			description := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
 				cmp.Or(e.Controls, "无"))
-			add(e.Asset, what, r.Rating, e.Treatment, e.Plan, e.Owner)
+			add(e.Asset, description, r.Rating, e.Treatment, e.Plan, e.Owner)
 		}
 	}
 	var grades []string
@@ -160,13 +160,13 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 		Title:   "信息安全风险评估报告",
 		Blocks: []printdoc.Block{
 			{Heading: "一、评估范围"},
-			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
+			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-assetRisks)},
 			{Heading: "二、评估方法"},
 			{
 				Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。",
 			},
 			{Heading: "三、风险分析"},
-			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), computed)},
+			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), assetRisks)},
 			{Table: risks},
 			{Heading: "四、风险处置计划"},
 			{Table: plan},
@@ -174,21 +174,21 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}, nil
 }
 
-func (a *Asset) treatment() (what, treatment, measure string) {
-	w := a.Worst
+func (a *Asset) treatment() (description, treatment, measure string) {
+	worst := a.Worst
 	switch {
 	case slices.Contains(a.Marks, "fallen"):
 		return "已失陷", "reduce", "按安全事件处置"
-	case w == nil:
+	case worst == nil:
 		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
-	what = cmp.Or(w.Number, w.TitleZH, w.Title)
-	measure = cmp.Or(w.Advice(""), "修复后复测")
-	if w.State == vulnmgmt.Accepted {
-		return what, "accept", "接受至 " + printdoc.Date(w.Until)
+	description = cmp.Or(worst.Number, worst.TitleZH, worst.Title)
+	measure = cmp.Or(worst.Advice(""), "修复后复测")
+	if worst.State == vulnmgmt.Accepted {
+		return description, "accept", "接受至 " + printdoc.Date(worst.Until)
 	}
-	if w.Ticket != "" {
-		measure += "，工单 " + w.Ticket
+	if worst.Ticket != "" {
+		measure += "，工单 " + worst.Ticket
 	}
-	return what, "reduce", measure
+	return description, "reduce", measure
 }

@@ -62,26 +62,26 @@ type Assets struct {
 
 // Assets returns a page of assets, ranked by risk.
 func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
-	chosen, known := risk.Chooser(f.Only)
+	isSelected, known := risk.Chooser(f.Only)
 	if !known {
 		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only,
 			strings.Join((^risk.Marks(0)).Names(), ", "))
 	}
-	p, err := svc.getSnapshot(ctx, f.Scope)
+	snap, err := svc.getSnapshot(ctx, f.Scope)
 	if err != nil {
 		return Assets{}, err
 	}
-	out := Assets{Rows: []Asset{}, At: p.at, Method: risk.Matrices()}
+	out := Assets{Rows: []Asset{}, At: snap.at, Method: risk.Matrices()}
 	text := strings.ToLower(strings.TrimSpace(f.Text))
-	for _, s := range p.assets {
-		if !chosen(s.marks) || text != "" && !s.matches(text) {
+	for _, s := range snap.assets {
+		if !isSelected(s.marks) || text != "" && !s.matches(text) {
 			continue
 		}
 		if grade := s.rating.Risk.Grade; grade > 0 {
 			out.Grades[grade-1]++
 		}
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
-			out.Rows = append(out.Rows, p.asset(s))
+			out.Rows = append(out.Rows, snap.asset(s))
 		}
 		out.Total++
 	}
@@ -129,35 +129,35 @@ const pathsMax = 100
 
 // Paths lists the attack paths of a scope.
 func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
-	p, err := svc.getSnapshot(ctx, scope)
+	snap, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Graph{}, err
 	}
 	g := Graph{
 		Paths:      [][]Step{},
-		Total:      len(p.paths),
-		Important:  p.count(risk.Important),
-		Unsurveyed: len(p.assets) - p.count(risk.Surveyed),
-		At:         p.at,
+		Total:      len(snap.paths),
+		Important:  snap.count(risk.Important),
+		Unsurveyed: len(snap.assets) - snap.count(risk.Surveyed),
+		At:         snap.at,
 	}
-	through := map[*assetState]int{}
-	for _, path := range p.paths {
+	pathsThrough := map[*assetState]int{}
+	for _, path := range snap.paths {
 		for _, h := range path {
-			through[h.assetState]++
+			pathsThrough[h.assetState]++
 		}
 	}
-	paths := slices.SortedFunc(slices.Values(p.paths), func(a, b []hop) int {
+	paths := slices.SortedFunc(slices.Values(snap.paths), func(a, b []hop) int {
 		return slices.CompareFunc(a, b, func(x, y hop) int {
-			return cmp.Or(through[y.assetState]-through[x.assetState], x.compare(y.assetKey))
+			return cmp.Or(pathsThrough[y.assetState]-pathsThrough[x.assetState], x.compare(y.assetKey))
 		})
 	})
 	for _, path := range paths[:min(len(paths), pathsMax)] {
 		steps := make([]Step, len(path))
 		for i, h := range path {
-			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: through[h.assetState]}
-			for w := range p.vulnerabilities(h.assetState) {
-				if w.ID() == h.Opening {
-					steps[i].Vulnerability = new(p.ranking.Row(w))
+			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: pathsThrough[h.assetState]}
+			for vulnerability := range snap.vulnerabilities(h.assetState) {
+				if vulnerability.ID() == h.Opening {
+					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
 					steps[i].Others = len(h.openings) - 1
 				}
 			}

@@ -117,23 +117,23 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	if err != nil || len(target.numbers) == 0 {
 		return out, err
 	}
-	p, err := svc.getSnapshot(ctx, q.Scope)
+	snap, err := svc.getSnapshot(ctx, q.Scope)
 	if err != nil {
 		return out, err
 	}
 	var timelines []Timeline
-	began := p.at.Add(-day)
+	began := snap.at.Add(-day)
 	affected := map[*assetState]bool{}
-	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool {
-		return containsAny(target.numbers, k.Number, k.Alias)
+	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
+		return containsAny(target.numbers, def.Number, def.Alias)
 	}) {
-		affected[p.find(h.Site, h.Host)] = true
+		affected[snap.find(h.Site, h.Host)] = true
 	}
-	for _, s := range p.assets {
+	for _, s := range snap.assets {
 		if !affected[s] && len(s.alerts) == 0 {
 			continue
 		}
-		timeline, w := p.timeline(s, target)
+		timeline, worst := snap.timeline(s, target)
 		if timeline == (Timeline{}) {
 			continue
 		}
@@ -141,35 +141,35 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		began = earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
 		if len(timelines) <= exposedMax {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
-			if w.EnrichedDefinition != nil {
-				e.Vulnerability = new(p.ranking.Row(w))
+			if worst.EnrichedDefinition != nil {
+				e.Vulnerability = new(snap.ranking.Row(worst))
 			}
 			out.Assets = append(out.Assets, e)
 		}
 	}
-	for at := p.at.Add(-min(p.at.Sub(began),
-		alertWindow)).Truncate(time.Hour); at.Before(p.at) && len(timelines) > 0; at = at.Add(time.Hour) {
+	for at := snap.at.Add(-min(snap.at.Sub(began),
+		alertWindow)).Truncate(time.Hour); at.Before(snap.at) && len(timelines) > 0; at = at.Add(time.Hour) {
 		out.Hours = append(out.Hours, countAt(timelines, at))
 	}
 	out.Total = len(timelines)
-	out.Now = countAt(timelines, p.at)
-	out.Unsurveyed = len(p.assets) - p.count(risk.Surveyed)
-	out.Partial = p.partial
+	out.Now = countAt(timelines, snap.at)
+	out.Unsurveyed = len(snap.assets) - snap.count(risk.Surveyed)
+	out.Partial = snap.partial
 	out.Hours = append(out.Hours, out.Now)
 	return out, nil
 }
 
 // timeline returns an asset's Timeline and its most urgent matching vulnerability. Times are capped at the snapshot's
 // time, in case the clock of a site below is ahead.
-func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst vulnmgmt.Ranked) {
+func (sn *snapshot) timeline(s *assetState, target subject) (times Timeline, worst vulnmgmt.Ranked) {
 	for w := range sn.vulnerabilities(s) {
 		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
 			continue
 		}
 		first, fixed := w.Span()
-		f.Vulnerable = earlier(f.Vulnerable, earlier(first, sn.at))
-		if fixed.After(f.Fixed) {
-			f.Fixed = earlier(fixed, sn.at)
+		times.Vulnerable = earlier(times.Vulnerable, earlier(first, sn.at))
+		if fixed.After(times.Fixed) {
+			times.Fixed = earlier(fixed, sn.at)
 		}
 		if worst.EnrichedDefinition == nil ||
 			w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
@@ -177,19 +177,19 @@ func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst v
 		}
 	}
 	if worst.State != vulnmgmt.Fixed {
-		f.Fixed = time.Time{}
+		times.Fixed = time.Time{}
 	}
 	for _, g := range s.alerts {
 		if target.matchesAlert(g) {
-			f.Attacked = earlier(f.Attacked, earlier(g.First, sn.at))
+			times.Attacked = earlier(times.Attacked, earlier(g.First, sn.at))
 		}
 	}
 	for _, g := range s.alerts {
-		if !f.Attacked.IsZero() && !g.First.Before(f.Attacked) && indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
-			f.Compromised = earlier(f.Compromised, earlier(g.First, sn.at))
+		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) && indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
+			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
 		}
 	}
-	return f, worst
+	return times, worst
 }
 
 // earlier returns the earlier of two times, treating a zero time as never.
@@ -208,11 +208,11 @@ func countAt(timelines []Timeline, at time.Time) Hour {
 		}
 		return 1
 	}
-	for _, f := range timelines {
-		h.Vulnerable = h.Vulnerable + max(0, happened(f.Vulnerable)-happened(f.Fixed))
-		h.Fixed = h.Fixed + happened(f.Fixed)
-		h.Attacked = h.Attacked + happened(f.Attacked)
-		h.Compromised = h.Compromised + happened(f.Compromised)
+	for _, timeline := range timelines {
+		h.Vulnerable = h.Vulnerable + max(0, happened(timeline.Vulnerable)-happened(timeline.Fixed))
+		h.Fixed = h.Fixed + happened(timeline.Fixed)
+		h.Attacked = h.Attacked + happened(timeline.Attacked)
+		h.Compromised = h.Compromised + happened(timeline.Compromised)
 	}
 	return h
 }

@@ -44,7 +44,7 @@ type Site struct {
 // Overview scores a scope.
 func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error) {
 	cycle, errCycle := svc.cfg.Vulnerabilities.Cycle(ctx)
-	p, err := svc.getSnapshot(ctx, scope)
+	snap, err := svc.getSnapshot(ctx, scope)
 	if err := errors.Join(errCycle, err); err != nil {
 		return Overview{}, err
 	}
@@ -58,34 +58,34 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		return total
 	}
 	o := Overview{
-		Posture: sum(p.censuses).Posture(),
-		At:      p.at,
-		Partial: p.partial,
+		Posture: sum(snap.censuses).Posture(),
+		At:      snap.at,
+		Partial: snap.partial,
 		Trend:   []Point{},
 		Sites:   []Site{},
-		Paths:   len(p.paths),
+		Paths:   len(snap.paths),
 		Cycle:   cycle,
 	}
-	for site, c := range p.censuses {
+	for site, c := range snap.censuses {
 		o.Sites = append(o.Sites, Site{site, c.Posture()})
 	}
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
-	before, known, err := svc.days.Get(svc.cfg.Site, dayOf(p.at.Add(-day)))
+	before, known, err := svc.days.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
 	if known {
 		o.Yesterday = new(sum(before).Posture())
 	}
-	past := svc.days
+	history := svc.days
 	if cycle.Period != "" {
-		past = svc.hours
+		history = svc.hours
 	}
-	err = errors.Join(err, past.Each(svc.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
-		if it.Key != dayOf(p.at) {
+	err = errors.Join(err, history.Each(svc.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
+		if it.Key != dayOf(snap.at) {
 			o.addPoint(it.At.UTC(), sum(it.Value))
 		}
 		return true
 	}))
-	o.addPoint(p.at, sum(p.censuses))
+	o.addPoint(snap.at, sum(snap.censuses))
 	return o, err
 }
 

@@ -185,7 +185,7 @@ func TestThreatsSufferedAndNotYet(t *testing.T) {
 	s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 	all := vulnmgmttest.Must(s.Threats(t.Context(), ""))
 	var got []any
-	for _, x := range slices.Concat(all.Suffered, all.Looming) {
+	for _, x := range slices.Concat(all.Observed, all.Potential) {
 		got = append(got, x.Kind, x.Value, x.Assets, x.Important)
 	}
 	vulnmgmttest.AssertPrints(t, "category access 1 0 flaw CVE-2021-44228 1 1 indicator 10.1.9.3 1 0", got...)

@@ -83,16 +83,16 @@ func (svc *Service) record(ctx context.Context) error {
 	if err != nil || done && cycle.Period == "" {
 		return err
 	}
-	p, err := svc.getSnapshot(ctx, "")
-	if err != nil || len(p.assets) == 0 {
+	snap, err := svc.getSnapshot(ctx, "")
+	if err != nil || len(snap.assets) == 0 {
 		return err
 	}
 	if cycle.Period != "" {
-		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), p.censuses); err != nil {
+		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
 			return err
 		}
 	}
-	return svc.days.Put(dayOf(now), p.censuses)
+	return svc.days.Put(dayOf(now), snap.censuses)
 }
 
 func dayOf(t time.Time) string { return beijing.Format(t, time.DateOnly) }

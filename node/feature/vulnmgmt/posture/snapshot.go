@@ -69,7 +69,7 @@ type snapshot struct {
 	partial         bool              // alerts are missing
 	ranking         *vulnmgmt.Ranking // its cache already holds every definition, so it is only read
 	assets          []*assetState     // highest risk first
-	byPlace         map[assetKey]*assetState
+	byKey           map[assetKey]*assetState
 	paths           [][]hop
 	censuses        censuses
 }
@@ -83,8 +83,8 @@ const (
 func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if p := svc.last; p != nil && p.scope == scope && time.Now().Before(p.cachedUntil) {
-		return p, nil
+	if snap := svc.last; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
+		return snap, nil
 	}
 	p, err := svc.buildSnapshot(ctx, scope)
 	if err == nil && len(p.assets) >= cacheMinAssets {
@@ -96,122 +96,122 @@ func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, e
 
 func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot, error) {
 	tree, errTree := svc.cfg.Cases.Tree()
-	g, err := svc.cfg.Vulnerabilities.Ranking(scope)
+	ranking, err := svc.cfg.Vulnerabilities.Ranking(scope)
 	if err := errors.Join(errTree, err); err != nil {
 		return nil, err
 	}
-	p := &snapshot{
+	snap := &snapshot{
 		scope:    scope,
 		at:       time.Now().UTC(),
-		ranking:  g,
-		byPlace:  make(map[assetKey]*assetState, len(g.Hosts)),
+		ranking:  ranking,
+		byKey:    make(map[assetKey]*assetState, len(ranking.Hosts)),
 		censuses: censuses{},
 	}
 	for _, site := range tree.Sites {
 		if svc.cfg.Covers(scope, site) {
-			for a := range g.Assets.All(site) {
-				p.addAsset(assetKey{site: site, addr: a.Addr}, a)
+			for a := range ranking.Assets.All(site) {
+				snap.addAsset(assetKey{site: site, addr: a.Addr}, a)
 			}
 		}
 	}
-	for _, h := range g.Hosts {
+	for _, h := range ranking.Hosts {
 		if !h.IsBlank() {
-			p.addVulnerabilities(h)
+			snap.addVulnerabilities(h)
 		}
 	}
-	if len(p.assets) == 0 {
-		return p, nil
+	if len(snap.assets) == 0 {
+		return snap, nil
 	}
-	if err := errors.Join(svc.addAlerts(ctx, p), svc.addTickets(ctx, p)); err != nil {
+	if err := errors.Join(svc.addAlerts(ctx, snap), svc.addTickets(ctx, snap)); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(p.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
-	for rest := p.assets; len(rest) > 0; {
+	slices.SortFunc(snap.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
+	for rest := snap.assets; len(rest) > 0; {
 		n := slices.IndexFunc(rest, func(s *assetState) bool { return s.site != rest[0].site })
 		if n < 0 {
 			n = len(rest)
 		}
-		p.evaluateSite(rest[:n])
+		snap.evaluateSite(rest[:n])
 		rest = rest[n:]
 	}
-	slices.SortFunc(p.assets, func(a, b *assetState) int {
+	slices.SortFunc(snap.assets, func(a, b *assetState) int {
 		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.worst.Priority-a.worst.Priority); order != 0 {
 			return order
 		}
 		return a.compare(b.assetKey)
 	})
-	return p, nil
+	return snap, nil
 }
 
 func (k assetKey) compare(q assetKey) int {
 	return cmp.Or(cmp.Compare(k.site, q.site), k.addr.Compare(q.addr), cmp.Compare(k.name, q.name))
 }
 
-func (sn *snapshot) addAsset(at assetKey, a lookup.Asset) *assetState {
-	if s := sn.byPlace[at]; s != nil {
+func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
+	if s := sn.byKey[key]; s != nil {
 		return s
 	}
-	s := &assetState{Asset: a, assetKey: at}
+	s := &assetState{Asset: a, assetKey: key}
 	s.marks.Set(risk.Important, a.Important())
 	s.marks.Set(risk.Exposed, a.Exposed(0))
-	s.marks.Set(risk.Unregistered, a.Entry == nil && at.addr.IsValid()) // the directory lists only addresses, not names
+	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid()) // the directory lists only addresses, not names
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
-	sn.byPlace[at], sn.assets = s, append(sn.assets, s)
+	sn.byKey[key], sn.assets = s, append(sn.assets, s)
 	return s
 }
 
 // find returns the asset at an address or name; nil when there is none.
 func (sn *snapshot) find(site identity.Site, host string) *assetState {
 	if addr, err := netip.ParseAddr(host); err == nil {
-		return sn.byPlace[assetKey{site: site, addr: sn.ranking.Assets.At(site, addr).Addr}]
+		return sn.byKey[assetKey{site: site, addr: sn.ranking.Assets.At(site, addr).Addr}]
 	}
-	return sn.byPlace[assetKey{site: site, name: host}]
+	return sn.byKey[assetKey{site: site, name: host}]
 }
 
 func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	a := sn.ranking.Assets.At(h.Site, h.Addr)
-	at := assetKey{site: h.Site, addr: a.Addr}
+	key := assetKey{site: h.Site, addr: a.Addr}
 	if !h.Addr.IsValid() {
-		at.name = h.Host
+		key.name = h.Host
 	}
-	s := sn.addAsset(at, a)
+	s := sn.addAsset(key, a)
 	s.hosts = append(s.hosts, h)
 	s.marks.Set(risk.Surveyed, sn.at.Sub(h.Surveyed) < surveyValidity)
-	for w := range sn.ranking.Of(h, &s.Asset) {
-		if !w.State.Exists() {
+	for vulnerability := range sn.ranking.Of(h, &s.Asset) {
+		if !vulnerability.State.Exists() {
 			continue
 		}
-		s.levels[vulnmgmt.Level(w.Severity)-1]++
-		first, _ := w.Span()
-		s.marks.Set(risk.Weak, w.IsSevere())
-		s.marks.Set(risk.Exploitable, w.Exploited)
-		s.marks.Set(risk.Untended, w.IsSevere() && w.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
-		where := len(s.openings)
-		if s.worst.EnrichedDefinition == nil || w.Priority > s.worst.Priority {
-			s.worst, where = w, 0
+		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
+		first, _ := vulnerability.Span()
+		s.marks.Set(risk.Weak, vulnerability.IsSevere())
+		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
+		s.marks.Set(risk.Untended, vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
+		insertAt := len(s.openings)
+		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
+			s.worst, insertAt = vulnerability, 0
 		}
-		if w.GivesRemoteAccess() {
-			s.openings = slices.Insert(s.openings, where, risk.Opening{ID: w.ID(), Port: w.Port, Exposed: w.Exposed})
+		if vulnerability.GivesRemoteAccess() {
+			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{ID: vulnerability.ID(), Port: vulnerability.Port, Exposed: vulnerability.Exposed})
 		}
 	}
 }
 
-func (svc *Service) addAlerts(ctx context.Context, p *snapshot) error {
+func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 	list, err := svc.cfg.Alerts(ctx, triage.Filter{
-		Scope:  triage.Scope(p.scope),
-		From:   p.at.Add(-alertWindow),
+		Scope:  triage.Scope(snap.scope),
+		From:   snap.at.Add(-alertWindow),
 		Levels: []string{"1", "2", "3"},
 		States: []string{"open", "taken", "handed", "done"},
 		Limit:  groupsMax,
 	})
-	p.partial = list.Next != "" || !list.Partial.IsZero()
+	snap.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
-		from, to := g.Parties()
-		s := p.find(g.Origin, to)
-		source := p.find(g.Origin, g.Source)
-		if attacker := p.find(g.Origin, from); s == nil ||
+		attackerHost, victimHost := g.Parties()
+		s := snap.find(g.Origin, victimHost)
+		source := snap.find(g.Origin, g.Source)
+		if attacker := snap.find(g.Origin, attackerHost); s == nil ||
 			attacker != nil && attacker == source && sourceIsCompromised(g) {
 			s = attacker
 		}
@@ -242,10 +242,10 @@ func indicatesBreach(g *triage.Group, source bool) bool {
 		(g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
 }
 
-func (svc *Service) addTickets(ctx context.Context, p *snapshot) error {
-	return svc.cfg.Cases.Each(ctx, staffCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: p.scope},
+func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
+	return svc.cfg.Cases.Each(ctx, staffCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: snap.scope},
 		func(r *cases.Row) bool {
-			if s := p.find(r.Site, r.Address); s != nil {
+			if s := snap.find(r.Site, r.Address); s != nil {
 				s.marks |= risk.Ticketed
 				s.marks.Set(risk.Overdue, r.Urgent != nil && r.Urgent.State == cases.Overdue)
 			}
@@ -307,8 +307,8 @@ func (s *assetState) factors() risk.Factors {
 func (sn *snapshot) vulnerabilities(s *assetState) iter.Seq[vulnmgmt.Ranked] {
 	return func(yield func(vulnmgmt.Ranked) bool) {
 		for _, h := range s.hosts {
-			for w := range sn.ranking.Of(h, &s.Asset) {
-				if !yield(w) {
+			for vulnerability := range sn.ranking.Of(h, &s.Asset) {
+				if !yield(vulnerability) {
 					return
 				}
 			}

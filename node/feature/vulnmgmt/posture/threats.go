@@ -12,8 +12,8 @@ import (
 // Threats lists the threats that hit a scope's assets in the last 7 days, and potential ones that have not yet (LD/T
 // 04-2022 §5.3 b).
 type Threats struct {
-	Suffered []Threat `json:"suffered" doc:"by the category of the alerts"`
-	Looming  []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
+	Observed  []Threat `json:"suffered" doc:"by the category of the alerts"`
+	Potential []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
 }
 
 // Threat is one of the 20 threats that affect the most assets.
@@ -59,7 +59,7 @@ func (th threats) top() []Threat {
 
 // Threats matches alerts, the catalogue and threat intelligence against the assets of a scope.
 func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) {
-	p, err := svc.getSnapshot(ctx, scope)
+	snap, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Threats{}, err
 	}
@@ -70,27 +70,27 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 				pack.Indicators)))
 		}
 	}
-	suffered, looming := threats{}, threats{}
-	for _, s := range p.assets {
+	observed, potential := threats{}, threats{}
+	for _, s := range snap.assets {
 		for _, g := range s.alerts {
-			suffered.add(s, Threat{Kind: "category", Value: g.Category})
+			observed.add(s, Threat{Kind: "category", Value: g.Category})
 		}
 		if name, listed := svc.cfg.Listed(s.host()); listed {
-			looming.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
+			potential.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
 		}
 		if !s.marks.Has(risk.Exploitable) {
 			continue
 		}
-		for w := range p.vulnerabilities(s) {
-			if isLooming(w, s, signatures[w.Number]) {
-				looming.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
+		for w := range snap.vulnerabilities(s) {
+			if isPotentialThreat(w, s, signatures[w.Number]) {
+				potential.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
 			}
 		}
 	}
-	return Threats{suffered.top(), looming.top()}, nil
+	return Threats{observed.top(), potential.top()}, nil
 }
 
-func isLooming(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
+func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
 	return w.Exploited && w.State.Exists() &&
 		!slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signatures}.matchesAlert)
 }

@@ -192,10 +192,10 @@ func (te Text) Assets(l posture.Assets) string {
 // Threats formats observed and potential threats in one table.
 func (te Text) Threats(all posture.Threats) string {
 	t := terminal.NewTable("observed", "threat…", "assets>", "important>")
-	for _, threat := range all.Suffered {
+	for _, threat := range all.Observed {
 		t.Row(command.Word("yes"), threat.Value, threat.Assets, threat.Important)
 	}
-	for _, threat := range all.Looming {
+	for _, threat := range all.Potential {
 		t.Row(command.Word("not yet"), joinWords(te.T(threat.Kind), threat.Value, threat.Title), threat.Assets,
 			threat.Important)
 	}

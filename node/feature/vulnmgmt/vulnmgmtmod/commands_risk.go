@@ -97,8 +97,8 @@ type threatRow struct {
 }
 
 func threatRows(all posture.Threats) (rows []threatRow) {
-	for i, t := range slices.Concat(all.Suffered, all.Looming) {
-		rows = append(rows, threatRow{i < len(all.Suffered), t})
+	for i, t := range slices.Concat(all.Observed, all.Potential) {
+		rows = append(rows, threatRow{i < len(all.Observed), t})
 	}
 	return rows
 }
