@@ -27,15 +27,16 @@ const (
 // Entry is a risk entered by an assessor, such as a basement that floods or an untested backup.
 type Entry struct {
 	docstore.Head
-	Asset         string       `json:"asset" minLength:"1" maxLength:"100"`
-	Threat        string       `json:"threat" enum:"people,system,environment,nature"`
-	Kind          string       `json:"kind" enum:"technical,operational,managerial" doc:"of the weakness"`
-	Vulnerability string       `json:"weakness" minLength:"1" maxLength:"300"`
-	Controls      string       `json:"controls,omitempty" maxLength:"300" doc:"what is in place"`
-	Factors       risk.Factors `json:"factors"`
-	Treatment     string       `json:"treatment" enum:"reduce,avoid,transfer,accept"`
-	Plan          string       `json:"plan,omitempty" maxLength:"500"`
-	Owner         string       `json:"owner,omitempty" maxLength:"100"`
+	Asset         string `json:"asset" minLength:"1" maxLength:"100"`
+	Threat        string `json:"threat" enum:"people,system,environment,nature"`
+	Kind          string `json:"kind" enum:"technical,operational,managerial" doc:"of the weakness"`
+	Vulnerability string `json:"weakness" minLength:"1" maxLength:"300"`
+	// Controls describes the safeguards that are already in place.
+	Controls  string       `json:"controls,omitempty" maxLength:"300" doc:"what is in place"`
+	Factors   risk.Factors `json:"factors"`
+	Treatment string       `json:"treatment" enum:"reduce,avoid,transfer,accept"`
+	Plan      string       `json:"plan,omitempty" maxLength:"500"`
+	Owner     string       `json:"owner,omitempty" maxLength:"100"`
 }
 
 // Rated is an entry with its risk rating.
@@ -117,6 +118,8 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	if err := errors.Join(errEntries, err); err != nil {
 		return nil, err
 	}
+	// The columns of risks are number, asset, vulnerability, value, threat, severity and risk. Those of plan are
+	// number, treatment, measure and owner.
 	risks := &printdoc.Table{Columns: []string{"序号", "资产", "脆弱性", "价值", "威胁", "严重", "风险"}}
 	plan := &printdoc.Table{Columns: []string{"序号", "方式", "措施", "责任"}}
 	add := func(asset, description string, r risk.Rating, treatment, measure, owner string) {
@@ -174,6 +177,9 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}, nil
 }
 
+// treatment returns, for the report, an asset's main risk and the measure to take, both in Chinese, and the kind of
+// treatment. The mark "fallen" means compromised. An asset without a vulnerability is listed because it lies on an
+// attack path.
 func (a *Asset) treatment() (description, treatment, measure string) {
 	worst := a.Worst
 	switch {

@@ -17,8 +17,9 @@ import (
 
 // Filter selects assets.
 type Filter struct {
-	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	Text   string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
+	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+	Text  string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
+	// Only selects the assets with one risk mark, or those counted by one input of the posture score.
 	Only   string `query:"only" maxLength:"32" doc:"a mark, or the name of an input of the posture"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
@@ -37,7 +38,9 @@ func (s *assetState) ref() AssetRef { return AssetRef{s.site, s.host(), s.Label(
 // Asset is an asset with its risk and its attack surface.
 type Asset struct {
 	AssetRef
-	Rating   risk.Rating      `json:"rating,omitzero" doc:"absent: nothing is known against it"`
+	// Rating is zero if no risk is known.
+	Rating risk.Rating `json:"rating,omitzero" doc:"absent: nothing is known against it"`
+	// Levels counts the asset's vulnerabilities by level, critical first.
 	Levels   [4]int           `json:"levels" doc:"its weaknesses, critical first"`
 	Worst    *vulnmgmt.Row    `json:"worst,omitempty" doc:"the most urgent of them"`
 	Alerts   int              `json:"alerts" doc:"groups of the last 7 days"`
@@ -118,9 +121,12 @@ type Step struct {
 
 // Graph holds the attack paths to important assets.
 type Graph struct {
-	Paths      [][]Step  `json:"paths" doc:"to each a shortest; the first 100, by how many paths their first machine opens"`
-	Total      int       `json:"total"`
-	Important  int       `json:"important"`
+	// Paths holds one shortest path to each reachable important asset, at most 100. Paths whose first machine lies on
+	// the most paths come first.
+	Paths     [][]Step `json:"paths" doc:"to each a shortest; the first 100, by how many paths their first machine opens"`
+	Total     int      `json:"total"`
+	Important int      `json:"important"`
+	// Unsurveyed counts the assets without a recent vulnerability scan. There may be unknown paths through them.
 	Unsurveyed int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: there may be paths through them"`
 	At         time.Time `json:"at"`
 }

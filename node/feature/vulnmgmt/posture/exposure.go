@@ -16,7 +16,9 @@ import (
 
 // Query selects the vulnerabilities for an exposure report. Those named by its fields are combined.
 type Query struct {
-	Scope   string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
+	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
+	// Package names a warning package that is in force: a policy that lists vulnerabilities, and the rules and
+	// indicators that detect attacks on them.
 	Package string `query:"package" maxLength:"100" doc:"the name of a warning's package that is in force"`
 	Warning string `query:"warning" maxLength:"40" doc:"the number of a warning: its packages, and the flaws that its text names"`
 	Text    string `query:"q" maxLength:"2000" doc:"any text with numbers of CVE, CNVD or CNNVD"`
@@ -24,13 +26,15 @@ type Query struct {
 
 // Exposure lists the assets affected by some vulnerabilities, and the history of their states.
 type Exposure struct {
-	Numbers    []string  `json:"numbers"`
-	Assets     []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
-	Total      int       `json:"total"`
-	Now        Hour      `json:"now"`
-	Hours      []Hour    `json:"hours" doc:"since the first asset was concerned: from one day to seven"`
-	Unsurveyed int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: they may be exposed too"`
-	Partial    bool      `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
+	Numbers []string  `json:"numbers"`
+	Assets  []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
+	Total   int       `json:"total"`
+	Now     Hour      `json:"now"`
+	// Hours holds the hourly counts since the first asset was affected, covering at least one day and at most seven.
+	Hours []Hour `json:"hours" doc:"since the first asset was concerned: from one day to seven"`
+	// Unsurveyed counts the assets without a recent vulnerability scan, which may be affected too.
+	Unsurveyed int  `json:"unsurveyed" doc:"assets at which nobody has lately looked: they may be exposed too"`
+	Partial    bool `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
 }
 
 // Exposed is an asset that has one of the vulnerabilities, or was attacked through one.
@@ -45,7 +49,8 @@ type Timeline struct {
 	Vulnerable  time.Time `json:"weak,omitzero"`
 	Attacked    time.Time `json:"attacked,omitzero"`
 	Compromised time.Time `json:"fell,omitzero"`
-	Fixed       time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
+	// Fixed is when the last of the vulnerabilities was fixed.
+	Fixed time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
 }
 
 // Hour counts assets by their state at the end of an hour.
@@ -64,6 +69,7 @@ var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 // subject holds vulnerability numbers, and the rules and indicators that detect attacks on them.
 type subject struct{ numbers, signatures []string }
 
+// subjectOf collects the vulnerability numbers and signatures that q refers to, each sorted.
 func (svc *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
 	texts := []string{q.Text}
 	found := q.Package == ""
@@ -176,6 +182,7 @@ func (sn *snapshot) timeline(s *assetState, target subject) (times Timeline, wor
 			worst = w
 		}
 	}
+	// An unfixed vulnerability takes precedence as worst, so the asset is fixed only if worst is.
 	if worst.State != vulnmgmt.Fixed {
 		times.Fixed = time.Time{}
 	}
@@ -185,6 +192,7 @@ func (sn *snapshot) timeline(s *assetState, target subject) (times Timeline, wor
 		}
 	}
 	for _, g := range s.alerts {
+		// Any sign of a breach after the first attack counts, whichever rule raised it.
 		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) && indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
 			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
 		}

@@ -16,13 +16,15 @@ import (
 // Overview is the posture of a scope.
 type Overview struct {
 	risk.Posture
-	At        time.Time      `json:"at"`
-	Partial   bool           `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
-	Yesterday *risk.Posture  `json:"yesterday,omitempty"`
-	Trend     []Point        `json:"trend" doc:"a point a cycle, and now"`
-	Sites     []Site         `json:"sites" doc:"each that has assets, by itself; the worst first"`
-	Paths     int            `json:"paths"`
-	Cycle     vulnmgmt.Cycle `json:"cycle"`
+	At        time.Time     `json:"at"`
+	Partial   bool          `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
+	Yesterday *risk.Posture `json:"yesterday,omitempty"`
+	// Trend has one point a day, or one an hour during a key period (a time of heightened protection), and one for now.
+	Trend []Point `json:"trend" doc:"a point a cycle, and now"`
+	// Sites scores each site that has assets, without the sites below it, worst first.
+	Sites []Site         `json:"sites" doc:"each that has assets, by itself; the worst first"`
+	Paths int            `json:"paths"`
+	Cycle vulnmgmt.Cycle `json:"cycle"`
 }
 
 // Point is the score at one time, with the number of assets in each state.
@@ -76,6 +78,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		o.Yesterday = new(sum(before).Posture())
 	}
 	history := svc.days
+	// A key period is in force.
 	if cycle.Period != "" {
 		history = svc.hours
 	}

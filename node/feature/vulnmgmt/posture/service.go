@@ -43,6 +43,7 @@ type Service struct {
 	last *snapshot
 }
 
+// censuses holds, for each site, the number of assets with each combination of risk marks.
 type censuses map[identity.Site]risk.Census
 
 // New returns a Service. It loads no data until the first query.
@@ -56,7 +57,8 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Run records the census of each cycle while the node is its site's leader, until ctx ends.
+// Run records a census once a day, or every hour during a key period (a time of heightened protection), while the node
+// is its site's leader. It returns when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	for hourly := time.Tick(time.Hour); ; {
 		select {

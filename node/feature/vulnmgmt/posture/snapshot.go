@@ -19,7 +19,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// The time windows that define the risk marks. They are the same in a key period, so that scores stay comparable.
+// These time windows define the risk marks, which are flags on an asset such as attacked or surveyed. They do not
+// change in a key period (a time of heightened protection), so that scores stay comparable.
 const (
 	alertWindow    = 7 * day
 	surveyValidity = 30 * day
@@ -35,9 +36,10 @@ var staffCaller = cases.Caller{Staff: true}
 type assetState struct {
 	lookup.Asset
 	assetKey
-	marks    risk.Marks
-	levels   [4]int // vulnerability counts by level, critical first
-	worst    vulnmgmt.Ranked
+	marks  risk.Marks
+	levels [4]int // vulnerability counts by level, critical first
+	worst  vulnmgmt.Ranked
+	// openings lists the vulnerabilities that give remote access.
 	openings []risk.Opening
 	hosts    []*vulnmgmt.Host
 	alerts   []*triage.Group
@@ -126,6 +128,7 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		return nil, err
 	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
+	// The assets are sorted by site, so each site is evaluated as one run.
 	for rest := snap.assets; len(rest) > 0; {
 		n := slices.IndexFunc(rest, func(s *assetState) bool { return s.site != rest[0].site })
 		if n < 0 {
@@ -184,6 +187,7 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
 		first, _ := vulnerability.Span()
+		// risk.Weak marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
 		s.marks.Set(risk.Weak, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.Untended, vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
@@ -211,6 +215,8 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		attackerHost, victimHost := g.Parties()
 		s := snap.find(g.Origin, victimHost)
 		source := snap.find(g.Origin, g.Source)
+		// The alert belongs to its victim. It belongs to the attacker if the victim is not a known asset, or if the
+		// alert shows that the attacking asset is itself compromised.
 		if attacker := snap.find(g.Origin, attackerHost); s == nil ||
 			attacker != nil && attacker == source && sourceIsCompromised(g) {
 			s = attacker
@@ -220,6 +226,7 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		}
 		s.alerts = append(s.alerts, g)
 		s.marks = s.marks | risk.Attacked
+		// Levels 1 and 2 are critical and high. risk.Fallen marks a compromised asset.
 		s.marks.Set(risk.Unanswered, g.State == triage.StateOpen && g.Level <= 2)
 		s.marks.Set(risk.Fallen, indicatesBreach(g, s == source) && g.State != triage.StateDone)
 	}

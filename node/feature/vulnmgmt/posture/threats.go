@@ -12,7 +12,9 @@ import (
 // Threats lists the threats that hit a scope's assets in the last 7 days, and potential ones that have not yet (LD/T
 // 04-2022 §5.3 b).
 type Threats struct {
-	Observed  []Threat `json:"suffered" doc:"by the category of the alerts"`
+	Observed []Threat `json:"suffered" doc:"by the category of the alerts"`
+	// Potential lists vulnerabilities that are exploited elsewhere but have no alert on the asset, and threat
+	// indicators that name an asset.
 	Potential []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
 }
 
@@ -90,6 +92,7 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 	return Threats{observed.top(), potential.top()}, nil
 }
 
+// isPotentialThreat reports whether an asset has a vulnerability that is known to be exploited, and no alert for it.
 func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
 	return w.Exploited && w.State.Exists() &&
 		!slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signatures}.matchesAlert)
