@@ -81,7 +81,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns},
 			*all)
 	}
-	known, err := policymod.ReadCatalogs(ctx, e, catalogs)
+	catalog, err := policymod.ReadCatalogs(ctx, e, catalogs)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			file.Error, readErrs = err.Error(), append(readErrs, err)
 		}
 	}
-	matches, err := known.Match(findings)
+	matches, err := catalog.Match(findings)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	isExposed := vuln.Among(exposed, findings)
 	isImportant := vuln.Among(important, findings)
 	vuln.Rank(vulns, func(w vuln.Vulnerability) vuln.Circumstances {
-		entry := known.Entry(w.ID)
+		entry := catalog.Entry(w.ID)
 		return vuln.Circumstances{
 			Exploited: entry.Exploited,
 			EPSS:      entry.EPSS,
@@ -222,25 +222,25 @@ func printVulnerabilities(
 func compressReport(r io.Reader) ([]byte, error) {
 	in := bufio.NewReader(r)
 	limit := document.Foreign().Bytes
-	var sent bytes.Buffer
-	var to io.Writer = &sent
-	z := gzip.NewWriter(&sent)
+	var out bytes.Buffer
+	var to io.Writer = &out
+	gz := gzip.NewWriter(&out)
 	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
-		to = z
+		to = gz
 	}
-	for read := int64(0); read <= limit && sent.Len() <= ScanBytesMax; {
+	for read := int64(0); read <= limit && out.Len() <= ScanBytesMax; {
 		n, err := io.CopyN(to, in, 1<<20)
 		read += n
 		if err == nil {
 			continue
 		}
 		if errors.Is(err, io.EOF) {
-			if err = nil; to == z {
-				err = z.Close()
+			if err = nil; to == gz {
+				err = gz.Close()
 			}
 		}
-		if err != nil || sent.Len() <= ScanBytesMax {
-			return sent.Bytes(), err
+		if err != nil || out.Len() <= ScanBytesMax {
+			return out.Bytes(), err
 		}
 	}
 	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20,
@@ -264,12 +264,12 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			if err != nil {
 				return err
 			}
-			done, err := ImportVulnerabilities(ctx, c, u)
+			imported, err := ImportVulnerabilities(ctx, c, u)
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
 				return errors.New(err.Error()) // a Problem would be printed without the file's name
 			}
-			return command.Present(f, done, err, func(d vulnmgmt.Imported) string {
+			return command.Present(f, imported, err, func(d vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
 					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped,
 					tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Fixed)

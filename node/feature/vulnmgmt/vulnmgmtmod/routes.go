@@ -54,14 +54,14 @@ func handleRisk[I, O any](s *api.Router, o api.Operation, f func(context.Context
 }
 
 func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	r := risk.Vulnerabilities
+	vulns := risk.Vulnerabilities
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteVulnerabilities,
 		ID:      "weaknesses",
 		Summary: "Vulnerabilities of this site and of those below, the most urgent first",
 	},
-		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return r.List(*in) })
+		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return vulns.List(*in) })
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteVulnerability,
@@ -69,7 +69,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "A vulnerability, and what each tool says of it",
 	},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
-			return r.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
+			return vulns.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
 		})
 	handleRisk(s, api.Operation{
 		Method:      "POST",
@@ -80,7 +80,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		BodyMax:     ScanBytesMax*4/3 + 1<<20,
 		Summary:     "Keep what a scanner's report says",
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
-		return r.Import(ctx, in.Body)
+		return vulns.Import(ctx, in.Body)
 	})
 	type template struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
@@ -111,7 +111,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "Forget all vulnerabilities of a host",
 	},
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
-			return struct{}{}, r.Forget(in.Body.Host)
+			return struct{}{}, vulns.Forget(in.Body.Host)
 		})
 	handleRisk(s, api.Operation{
 		Method:  "POST",
@@ -124,7 +124,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			if err != nil {
 				return cases.Row{}, err
 			}
-			return r.Ticket(ctx, who, in.Body)
+			return vulns.Ticket(ctx, who, in.Body)
 		})
 	type verdict struct {
 		ID   string `path:"id" maxLength:"64"`
@@ -141,7 +141,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
-			return r.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
+			return vulns.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
 		})
 	handleRisk(s, api.Operation{
 		Method:  "POST",
@@ -150,7 +150,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Audited: true,
 		Summary: "Scan the port of a vulnerability again, under an authorisation on file",
 	},
-		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return r.Retest(ctx, in.ID) })
+		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return vulns.Retest(ctx, in.ID) })
 	type export struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
@@ -163,7 +163,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 	},
 		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
 			var file bytes.Buffer
-			t, err := r.Table(in.Filter)
+			t, err := vulns.Table(in.Filter)
 			if err == nil {
 				err = spreadsheet.Write(&file, in.Format, t)
 			}
@@ -176,12 +176,12 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "The packages of warnings that are in force",
 	},
 		func(context.Context, *api.NoInput) ([]vulnmgmt.Package, error) {
-			return append([]vulnmgmt.Package{}, r.Packages()...), nil
+			return append([]vulnmgmt.Package{}, vulns.Packages()...), nil
 		})
 }
 
 func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	d := risk.Posture
+	postures := risk.Posture
 	type scoped struct {
 		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
@@ -192,42 +192,48 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		Need:    user.RightLook,
 		Summary: "The posture in five parts, its inputs, its trend, and that of each site",
 	},
-		func(ctx context.Context, in *scoped) (posture.Overview, error) { return d.Overview(ctx, in.Scope) })
+		func(ctx context.Context, in *scoped) (posture.Overview, error) {
+			return postures.Overview(ctx, in.Scope)
+		})
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/assets",
 		ID:      "risk-assets",
 		Summary: "Assets by risk, with their attack surface",
 	},
-		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) { return d.Assets(ctx, *in) })
+		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {
+			return postures.Assets(ctx, *in)
+		})
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/threats",
 		ID:      "risk-threats",
 		Summary: "Threats that assets have suffered, and those that they have not yet",
 	},
-		func(ctx context.Context, in *scoped) (posture.Threats, error) { return d.Threats(ctx, in.Scope) })
+		func(ctx context.Context, in *scoped) (posture.Threats, error) { return postures.Threats(ctx, in.Scope) })
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/paths",
 		ID:      "attack-paths",
 		Summary: "Possible paths of attack to important assets",
 	},
-		func(ctx context.Context, in *scoped) (posture.Graph, error) { return d.Paths(ctx, in.Scope) })
+		func(ctx context.Context, in *scoped) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/exposure",
 		ID:      "exposure",
 		Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
 	},
-		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) { return d.Exposure(ctx, *in) })
+		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
+			return postures.Exposure(ctx, *in)
+		})
 	handleRisk(s, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/entries",
 		ID:      "risks",
 		Summary: "The risks that assessors have entered",
 	},
-		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return d.Entries() })
+		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postures.Entries() })
 	handleRisk(s, api.Operation{
 		Method:  "POST",
 		Path:    RouteRisk + "/entries",
@@ -235,7 +241,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		Summary: "Enter a risk, or with its id and version rate it anew",
 	},
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
-			return d.Save(ctx, in.Body)
+			return postures.Save(ctx, in.Body)
 		})
 	handleRisk(s, api.Operation{
 		Method:  "DELETE",
@@ -243,7 +249,9 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		ID:      "remove-risk",
 		Summary: "Remove a risk that was entered",
 	},
-		func(ctx context.Context, in *api.PathID) (struct{}, error) { return struct{}{}, d.Remove(ctx, in.ID) })
+		func(ctx context.Context, in *api.PathID) (struct{}, error) {
+			return struct{}{}, postures.Remove(ctx, in.ID)
+		})
 	type printed struct {
 		posture.Filter
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
@@ -255,7 +263,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		Summary: "The risk assessment with its plan of treatment",
 	},
 		func(ctx context.Context, _ cases.Caller, in *printed) (string, []byte, error) {
-			report, err := d.Report(ctx, in.Filter)
+			report, err := postures.Report(ctx, in.Filter)
 			if err != nil {
 				return "", nil, api.StoreProblem(err)
 			}
