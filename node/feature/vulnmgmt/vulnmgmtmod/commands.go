@@ -46,6 +46,7 @@ func vulnListCommand() command.Command {
 						return VulnerabilityTable(ctx, c, q, format)
 					})
 				}
+				// Rows names the member of the JSON output that holds the list.
 				f.Rows("rows")
 				if q.By != "" {
 					f.Rows("groups")

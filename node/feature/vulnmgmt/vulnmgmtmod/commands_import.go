@@ -144,6 +144,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	return errors.Join(append(readErrs, err)...)
 }
 
+// scanLosses describes the parts of a report that were not imported. Unless all is set, the unread fields are merged
+// into one line.
 func scanLosses(e command.Env, list []document.Loss, all bool) string {
 	var losses document.Losses
 	for _, l := range list {
@@ -228,6 +230,8 @@ func compressReport(r io.Reader) ([]byte, error) {
 	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
 		to = gz
 	}
+	// Copy 1 MiB at a time until the input ends, or until the input or the output exceeds its limit. Input that is
+	// already gzipped is copied unchanged.
 	for read := int64(0); read <= limit && out.Len() <= ScanBytesMax; {
 		n, err := io.CopyN(to, in, 1<<20)
 		read += n

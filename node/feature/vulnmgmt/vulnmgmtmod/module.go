@@ -97,6 +97,7 @@ func (m *Module) open(h *module.Host) error {
 		Logger:       log,
 		Inside:       m.enrich.Inside,
 		Zone: func(a netip.Addr) string {
+			// The zone of an address is found as one end of a path from the address to itself.
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name
 		},
@@ -182,7 +183,8 @@ func (m *Module) Survey(ctx context.Context, s vuln.Survey) error {
 	return err
 }
 
-// KeyPeriod reports whether a key period is in force. On error it returns false, so that the usual scan cycles apply.
+// KeyPeriod reports whether a key period, a time of heightened protection, is in force. On error it returns false, so
+// that the usual scan cycles apply.
 func (m *Module) KeyPeriod() bool {
 	cycle, err := m.svc.Cycle(context.Background())
 	return err == nil && cycle.Period != ""

@@ -77,8 +77,9 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		ID:          "import-weaknesses",
 		Audited:     true,
 		LongRunning: true,
-		BodyMax:     ScanBytesMax*4/3 + 1<<20,
-		Summary:     "Keep what a scanner's report says",
+		// The report is base64-encoded inside JSON.
+		BodyMax: ScanBytesMax*4/3 + 1<<20,
+		Summary: "Keep what a scanner's report says",
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
 		return vulns.Import(ctx, in.Body)
 	})
