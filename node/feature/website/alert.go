@@ -53,15 +53,15 @@ func alertKinds() []alertKind {
 // updateFindings replaces the findings of one check type with the given signs, and reports whether the findings
 // changed. saveEvidence, if not nil, stores evidence and returns its ID.
 func (mo *monitor) updateFindings(
-	lens CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
+	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
 ) (changed bool) {
 	const maxPerKind = 10
 	signs = webpage.Gravest(checks.Mask(signs), maxPerKind)
 	before := mo.Findings
 	newSigns := map[webpage.Kind][]webpage.Sign{}
-	mo.Findings = slices.DeleteFunc(slices.Clone(before), func(f Finding) bool { return f.Lens == lens })
+	mo.Findings = slices.DeleteFunc(slices.Clone(before), func(f Finding) bool { return f.Check == checkType })
 	for _, s := range signs {
-		f := Finding{Sign: s, ID: docstore.NewID(), Lens: lens, Since: time.Now()}
+		f := Finding{Sign: s, ID: docstore.NewID(), Check: checkType, Since: time.Now()}
 		if i := slices.IndexFunc(before, func(f Finding) bool { return f.Mark() == s.Mark() }); i >= 0 {
 			f.ID = before[i].ID
 			f.Since = before[i].Since
@@ -88,22 +88,22 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 	const maxEpisodes = 20
 	now := time.Now()
 	mo.Episodes = slices.Clone(mo.Episodes)
-	for _, m := range alertKinds() {
-		i := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == m.kind && e.Until.IsZero() })
-		signs := newSigns[m.kind]
+	for _, spec := range alertKinds() {
+		i := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
+		signs := newSigns[spec.kind]
 		begins := len(signs) > 0 && (i < 0 || now.Sub(mo.Episodes[i].Since) >= time.Hour)
-		if i >= 0 && (begins || !mo.has(m.kind)) {
+		if i >= 0 && (begins || !mo.has(spec.kind)) {
 			mo.Episodes[i].Until = now
 		}
 		if !begins {
 			continue
 		}
-		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: m.kind, Since: now, Evidence: evidence()})
+		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: spec.kind, Since: now, Evidence: evidence()})
 		alerted = true
-		if m.kind == checks.Down && len(mo.Entry.From) > 1 {
-			m.kind = kindDownHere
+		if spec.kind == checks.Down && len(mo.Entry.From) > 1 {
+			spec.kind = kindDownHere
 		}
-		mo.w.Raise(alertOf(mo.key, &mo.Sighting, m.kind, signs, evidence()))
+		mo.w.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
 	}
 	n := 0
 	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool {
@@ -114,16 +114,16 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 }
 
 func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evidence string) *alert.Alert {
-	m := alertKinds()[slices.IndexFunc(alertKinds(), func(m alertKind) bool { return m.kind == kind })]
+	spec := alertKinds()[slices.IndexFunc(alertKinds(), func(spec alertKind) bool { return spec.kind == kind })]
 	name := cmp.Or(s.Entry.Name, key.ID)
 	a := &alert.Alert{
 		Detector: "website",
 		Rule:     string(kind),
-		Class:    m.en,
-		Grade:    m.level,
-		Severity: int(m.level),
+		Class:    spec.en,
+		Grade:    spec.level,
+		Severity: int(spec.level),
 		Entity:   "website:" + key.ID,
-		Msg:      fmt.Sprintf("%s: %s (%s)", m.en, name, s.Entry.URL),
+		Msg:      fmt.Sprintf("%s: %s (%s)", spec.en, name, s.Entry.URL),
 		Proto:    "TCP",
 		AppProto: "http",
 		Metadata: map[string][]string{},
@@ -135,15 +135,15 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		}
 	}
 	for name, value := range map[string]string{
-		"title_zh":               m.zh + "：" + name,
+		"title_zh":               spec.zh + "：" + name,
 		"website_id":             key.ID,
 		"website_url":            s.Entry.URL,
 		"website_owner":          string(key.Owner),
 		"website_evidence":       evidence,
 		"fengsui_asset":          name,
 		"fengsui_unit":           s.Entry.Unit,
-		correlate.LabelStage:     string(m.stage),
-		correlate.LabelTechnique: m.technique,
+		correlate.LabelStage:     string(spec.stage),
+		correlate.LabelTechnique: spec.technique,
 	} {
 		label(name, value)
 	}
@@ -156,9 +156,9 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 
 // alertIfDownEverywhere raises an alert when none of a website's several probe sites can reach it. Only the site that
 // owns the entry can detect that.
-func (s *schedule) alertIfDownEverywhere(k *policySet, now time.Time) {
+func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 	down := map[Key]bool{}
-	for key, e := range k.entries {
+	for key, e := range policies.entries {
 		if key.Owner != s.Site || len(e.From) < 2 || e.Paused {
 			continue
 		}

@@ -41,7 +41,7 @@ func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 }
 
 // saveEvidence stores evidence and returns its ID, or "" on failure.
-func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v checks.View) string {
+func (mo *monitor) saveEvidence(signs []webpage.Sign, previous *webpage.Outline, v checks.View) string {
 	const sourceMax, maxPerDay = 256 << 10, 10
 	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
 	if len(mo.evidenceTimes) >= maxPerDay { // a flapping page must not fill the store
@@ -55,10 +55,10 @@ func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v ch
 	if !v.Leaks() {
 		source := personal.Redact(v.Source)
 		e.Source = strings.ToValidUTF8(source[:min(len(source), sourceMax)], "")
-		if was != nil && v.Outline != nil {
-			e.Change = webpage.Compare(was, v.Outline)
-			e.Removed = excerpt(was.Lines, v.Outline.Lines)
-			e.Added = excerpt(v.Outline.Lines, was.Lines)
+		if previous != nil && v.Outline != nil {
+			e.Change = webpage.Compare(previous, v.Outline)
+			e.Removed = excerpt(previous.Lines, v.Outline.Lines)
+			e.Added = excerpt(v.Outline.Lines, previous.Lines)
 		}
 	}
 	var err error

@@ -41,11 +41,11 @@ type monitor struct {
 	policies  *policySet
 	baselines *baselines // set only during a job
 
-	digest              uint32             // digest of the page in the last round; 0: no page was received
-	urgent              map[CheckType]bool // checks that run without waiting for their interval
-	checkupConsideredAt time.Time          // when it was last decided whether a vulnerability scan is due and allowed
-	evidenceTimes       []time.Time        // when evidence was stored during the last day
-	publishedAt         time.Time          // when the sighting was last stored; zero: it has unstored changes
+	digest           uint32             // digest of the page in the last round; 0: no page was received
+	urgent           map[CheckType]bool // checks that run without waiting for their interval
+	scanConsideredAt time.Time          // when it was last decided whether a vulnerability scan is due and allowed
+	evidenceTimes    []time.Time        // when evidence was stored during the last day
+	publishedAt      time.Time          // when the sighting was last stored; zero: it has unstored changes
 }
 
 func (w *Watcher) newMonitor(key Key) *monitor {
@@ -55,12 +55,12 @@ func (w *Watcher) newMonitor(key Key) *monitor {
 }
 
 // applyPolicies updates the monitor's entry from the policies in force.
-func (mo *monitor) applyPolicies(k *policySet) {
-	if mo.policies == k {
+func (mo *monitor) applyPolicies(policies *policySet) {
+	if mo.policies == policies {
 		return
 	}
-	e := *k.entries[mo.key]
-	mo.policies, e.document = k, ""
+	e := *policies.entries[mo.key]
+	mo.policies, e.document = policies, ""
 	if reflect.DeepEqual(e, mo.Entry) {
 		return
 	}
@@ -68,19 +68,19 @@ func (mo *monitor) applyPolicies(k *policySet) {
 		mo.Sighting, mo.digest = Sighting{}, 0
 	} else if mo.markUrgent(); e.Asked != mo.Entry.Asked {
 		mo.NextCheckup = time.Time{}
-		mo.checkupConsideredAt = time.Time{}
+		mo.scanConsideredAt = time.Time{}
 	}
 	mo.Entry = e
-	mo.urgent[byPage] = true
+	mo.urgent[checkPage] = true
 	mo.publishedAt = time.Time{}
 }
 
 func (mo *monitor) markUrgent() {
-	mo.urgent[byAround] = true
-	mo.urgent[byBrowser] = true
+	mo.urgent[checkSurroundingsType] = true
+	mo.urgent[checkBrowser] = true
 }
 
-func (mo *monitor) looker() checks.Checker {
+func (mo *monitor) checker() checks.Checker {
 	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
 		Client:  fetch.Client{Network: &mo.w.Network, Site: site, Inside: mo.Entry.Inside},
@@ -92,20 +92,20 @@ func (mo *monitor) looker() checks.Checker {
 
 // runJob loads the baselines, runs a job, and stores any changes.
 func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Context) error) error {
-	m, _, errRead := mo.w.baselineStore.Get(mo.w.Site, mo.key.String())
-	if m.URL != mo.Entry.URL {
-		m = baselines{URL: mo.Entry.URL}
+	base, _, errRead := mo.w.baselineStore.Get(mo.w.Site, mo.key.String())
+	if base.URL != mo.Entry.URL {
+		base = baselines{URL: mo.Entry.URL}
 	}
-	mo.baselines = &m
+	mo.baselines = &base
 	defer func() { mo.baselines = nil }()
-	before, _ := json.Marshal(m) // cannot fail: it was just decoded from JSON
+	before, _ := json.Marshal(base) // cannot fail: it was just decoded from JSON
 	mo.applyAccepted()
 	err := errors.Join(errRead, job(mo, ctx))
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if after, _ := json.Marshal(m); errRead == nil && !slices.Equal(before, after) {
-		err = errors.Join(err, mo.w.baselineStore.Put(mo.key.String(), m))
+	if after, _ := json.Marshal(base); errRead == nil && !slices.Equal(before, after) {
+		err = errors.Join(err, mo.w.baselineStore.Put(mo.key.String(), base))
 	}
 	if time.Since(mo.publishedAt) >= republishInterval {
 		mo.publishedAt, err = time.Now(), errors.Join(err, mo.w.sightings.Put(mo.key.String(), mo.Sighting))
@@ -116,11 +116,11 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 
 // applyAccepted adds the findings that a user has accepted as harmless to every baseline.
 func (mo *monitor) applyAccepted() {
-	m := mo.baselines
+	base := mo.baselines
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
 		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
 		if accepted {
-			for _, b := range []*webpage.Baseline{&m.Page, &m.Around, &m.Browser} {
+			for _, b := range []*webpage.Baseline{&base.Page, &base.Around, &base.Browser} {
 				b.Accept(f.Sign)
 			}
 		}
@@ -129,7 +129,7 @@ func (mo *monitor) applyAccepted() {
 }
 
 func (mo *monitor) roundDue(now time.Time) time.Time {
-	if mo.urgent[byPage] || mo.At.After(now) { // the clock was set back
+	if mo.urgent[checkPage] || mo.At.After(now) { // the clock was set back
 		return dueImmediately()
 	}
 	return mo.At.Add(mo.Entry.interval())
@@ -144,56 +144,56 @@ func (mo *monitor) round(ctx context.Context) error {
 		mo.w.Late.Add(1)
 	}
 	mo.At = time.Now()
-	mo.urgent[byPage] = false
+	mo.urgent[checkPage] = false
 	mo.digest = 0
 	if mo.Entry.Paused {
 		return nil
 	}
-	l := mo.looker()
-	a := l.Get(ctx)
-	if !a.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // a single failure is not an outage
+	check := mo.checker()
+	response := check.Get(ctx)
+	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // a single failure is not an outage
 		select {
 		case <-ctx.Done():
 		case <-time.After(mo.w.retryDelay):
-			a = l.Get(ctx)
+			response = check.Get(ctx)
 		}
 	}
-	v := l.Read(ctx, a)
-	where := &mo.baselines.Whereabouts
-	shown := v
-	notice, placeholder := mo.detectPlaceholder(l, &mo.baselines.Page, &v)
-	where.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
-	where.Declared, _ = mo.Entry.networks() // the entry has been validated
-	names, signs := l.Names(ctx, mo.Entry.Resolvers, where)
+	v := check.Read(ctx, response)
+	addresses := &mo.baselines.Whereabouts
+	original := v
+	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
+	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
+	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
+	names, signs := check.Names(ctx, mo.Entry.Resolvers, addresses)
 	if ctx.Err() != nil {
 		return nil
 	}
-	mo.Status, mo.Phases, mo.Certificate, mo.Names = a.Status, a.Phases, a.Certificate, names
-	if a.Address.IsValid() {
-		mo.Address = a.Address.String()
+	mo.Status, mo.Phases, mo.Certificate, mo.Names = response.Status, response.Phases, response.Certificate, names
+	if response.Address.IsValid() {
+		mo.Address = response.Address.String()
 	}
 	var saveEvidence func([]webpage.Sign) string
 	if placeholder {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
 		saveEvidence = func(signs []webpage.Sign) string {
-			return mo.saveEvidence(signs, mo.baselines.Page.Outline, shown)
+			return mo.saveEvidence(signs, mo.baselines.Page.Outline, original)
 		}
-	} else if a.OK() && !strings.Contains(v.Source, mo.Entry.Expect) &&
+	} else if response.OK() && !strings.Contains(v.Source, mo.Entry.Expect) &&
 		!strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
-	mo.updateFindings(byReach, append(signs, checks.Reach(a, mo.At)...), saveEvidence)
+	mo.updateFindings(checkReach, append(signs, checks.Reach(response, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
 	mo.w.Rounds.Add(1)
 	if mo.has(checks.Down) {
 		mo.w.Failed.Add(1)
 	}
-	if a.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
+	if response.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
 		mo.digest = v.Page.Digest() | 1
 	}
-	if mo.evaluate(byPage, &mo.baselines.Page, v, a.OK() && !placeholder) {
+	if mo.evaluate(checkPage, &mo.baselines.Page, v, response.OK() && !placeholder) {
 		mo.markUrgent()
 	}
 	return nil
@@ -201,11 +201,11 @@ func (mo *monitor) round(ctx context.Context) error {
 
 // detectPlaceholder reports whether a view shows a maintenance or closure notice instead of the website. If so, it
 // marks the view as incomplete, so that it counts neither as a defacement nor as a baseline.
-func (mo *monitor) detectPlaceholder(l checks.Checker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
+func (mo *monitor) detectPlaceholder(check checks.Checker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
 	if v.Outline == nil {
 		return "", false
 	}
-	notice, ok = b.StandIn(l.Lexicon, l.Client.Site, v.Page)
+	notice, ok = b.StandIn(check.Lexicon, check.Client.Site, v.Page)
 	if ok {
 		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
 			return s.Weight == webpage.Common
@@ -216,66 +216,66 @@ func (mo *monitor) detectPlaceholder(l checks.Checker, b *webpage.Baseline, v *c
 
 // evaluate compares a view with its baseline, and reports whether the findings changed. An incomplete view closes no
 // findings and does not update the baseline.
-func (mo *monitor) evaluate(lens CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
+func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
 	if !complete {
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
 		// error pages often come from third parties
 		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected })
 	}
-	was := b.Outline
+	previous := b.Outline
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
 	for _, f := range mo.Findings {
-		if !complete && f.Lens == lens {
+		if !complete && f.Check == checkType {
 			alarms = append(alarms, f.Sign)
 		}
 	}
-	return mo.updateFindings(lens, alarms, func(signs []webpage.Sign) string { return mo.saveEvidence(signs, was, v) })
+	return mo.updateFindings(checkType, alarms, func(signs []webpage.Sign) string { return mo.saveEvidence(signs, previous, v) })
 }
 
 // passDue returns when an expensive check is due: after its period or, if the page changed, sooner but at most every
 // third round.
-func (mo *monitor) passDue(lens CheckType, last Pass, period time.Duration) time.Time {
+func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
-	case mo.digest == 0 || mo.urgent[byPage]:
+	case mo.digest == 0 || mo.urgent[checkPage]:
 		return time.Time{}
-	case mo.urgent[lens]:
+	case mo.urgent[checkType]:
 		return dueImmediately()
-	case last.Digest != mo.digest || slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Lens == lens }):
+	case last.Digest != mo.digest || slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Check == checkType }):
 		period = min(period, 3*mo.Entry.interval())
 	}
 	return last.At.Add(period)
 }
 
 func (mo *monitor) surroundingsDue(time.Time) time.Time {
-	return mo.passDue(byAround, mo.Around, time.Hour)
+	return mo.passDue(checkSurroundingsType, mo.Around, time.Hour)
 }
 
 // checkSurroundings checks the page for cloaking, and checks its files and links.
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	mo.Around = Pass{At: time.Now(), Digest: mo.digest}
-	mo.urgent[byAround] = false
-	reading, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
+	mo.urgent[checkSurroundingsType] = false
+	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	l := mo.looker()
+	check := mo.checker()
 	known := &mo.baselines.Surroundings
-	usual := l.Read(ctx, l.Get(ctx))
-	mo.detectPlaceholder(l, &mo.baselines.Page, &usual)
+	usual := check.Read(ctx, check.Get(ctx))
+	mo.detectPlaceholder(check, &mo.baselines.Page, &usual)
 	if usual.Outline == nil {
 		return nil
 	}
-	v := l.Cloaked(ctx, usual)
-	files := known.Digest
-	v.Signs = slices.Concat(v.Signs, l.Files(ctx, usual.Page, known), l.Links(ctx, usual.Page, known))
+	v := check.Cloaked(ctx, usual)
+	filesDigest := known.Digest
+	v.Signs = slices.Concat(v.Signs, check.Files(ctx, usual.Page, known), check.Links(ctx, usual.Page, known))
 	complete := ctx.Err() == nil
-	v.Signs = append(v.Signs, l.Attachments(reading, known)...)
+	v.Signs = append(v.Signs, check.Attachments(attachmentCtx, known)...)
 	mo.noteUnread(known)
-	if mo.baselines.Around.Seen && files != known.Digest {
+	if mo.baselines.Around.Seen && filesDigest != known.Digest {
 		mo.Browser.Digest = 0
 	}
-	if mo.evaluate(byAround, &mo.baselines.Around, v, complete) {
-		mo.urgent[byBrowser] = true
+	if mo.evaluate(checkSurroundingsType, &mo.baselines.Around, v, complete) {
+		mo.urgent[checkBrowser] = true
 	}
 	return nil
 }
@@ -297,63 +297,63 @@ func (mo *monitor) noteUnread(known *checks.Surroundings) {
 
 func (mo *monitor) renderDue(time.Time) time.Time {
 	if mo.Browser.Error != "" {
-		return mo.passDue(byBrowser, mo.Browser, time.Hour)
+		return mo.passDue(checkBrowser, mo.Browser, time.Hour)
 	}
-	return mo.passDue(byBrowser, mo.Browser, day)
+	return mo.passDue(checkBrowser, mo.Browser, day)
 }
 
 func (mo *monitor) render(ctx context.Context) error {
-	if mo.Browser.At.IsZero() || mo.urgent[byBrowser] {
+	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
 		mo.publishedAt = time.Time{}
 	}
 	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
-	mo.urgent[byBrowser] = false
-	l := mo.looker()
-	l.Browser = mo.w.Browser()
-	v, err := l.Render(ctx)
+	mo.urgent[checkBrowser] = false
+	check := mo.checker()
+	check.Browser = mo.w.Browser()
+	v, err := check.Render(ctx)
 	if err != nil {
 		mo.Browser.Error = webpage.Clip(err.Error())
 	}
-	if l.Browser == "" || ctx.Err() != nil {
+	if check.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
 	// Content that the basic rounds consider bad must not become the browser's baseline.
 	b := mo.baselines.Browser
-	mo.detectPlaceholder(l, &webpage.Baseline{
+	mo.detectPlaceholder(check, &webpage.Baseline{
 		Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline),
 		Marks:   slices.Concat(b.Marks, mo.baselines.Page.Marks),
 	}, &v)
-	mo.evaluate(byBrowser, &b, v, v.Outline != nil)
+	mo.evaluate(checkBrowser, &b, v, v.Outline != nil)
 	if !mo.has(webpage.Defaced) {
 		mo.baselines.Browser = b
 	}
 	return errors.Join(err, mo.saveScreenshot(v))
 }
 
-func (mo *monitor) checkupDue(time.Time) time.Time {
-	if mo.digest == 0 || mo.urgent[byPage] {
+func (mo *monitor) scanDue(time.Time) time.Time {
+	if mo.digest == 0 || mo.urgent[checkPage] {
 		return time.Time{}
 	}
-	return mo.checkupConsideredAt.Add(mo.Entry.interval())
+	return mo.scanConsideredAt.Add(mo.Entry.interval())
 }
 
-// checkup runs a vulnerability scan once a week, or once a day in a key period, and only under a recorded
+// scanVulnerabilities runs a vulnerability scan once a week, or once a day in a key period, and only under a recorded
 // authorisation.
-func (mo *monitor) checkup(ctx context.Context) error {
+func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	now, period := time.Now(), 7*day
 	if mo.w.KeyPeriod() {
 		period = day
 	}
-	mo.checkupConsideredAt = now
+	mo.scanConsideredAt = now
 	if now.Before(mo.NextCheckup) && now.Sub(mo.Checkups[0].At).Abs() < period {
 		return nil
 	}
-	client := mo.looker().Client
-	allowed, err := mo.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	client := mo.checker().Client
+	permit, err := mo.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
-		if _, byAddress := mo.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
-			now); errors.Is(byAddress, scanpermit.ErrExcluded) {
-			err = byAddress
+		if _, addrErr := mo.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
+			now); errors.Is(addrErr, scanpermit.ErrExcluded) {
+			err = addrErr
 		}
 	}
 	if err == nil && mo.has(checks.DNSHijack) {
@@ -363,11 +363,11 @@ func (mo *monitor) checkup(ctx context.Context) error {
 		mo.Forbidden = err.Error()
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, allowed.Until.Sub(now)))
+	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
 	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
-		max(mo.w.retryDelay/4, time.Second/time.Duration(max(allowed.Rate, 1))))
-	result.Permit = allowed.Reference
+		max(mo.w.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
+	result.Permit = permit.Reference
 	mo.Checkups = append([]vulnscan.Result{result}, mo.Checkups[:min(len(mo.Checkups), 1)]...)
 	mo.NextCheckup = now.Add(period)
 	mo.Forbidden = ""
@@ -385,6 +385,6 @@ func (mo *monitor) checkup(ctx context.Context) error {
 			return nil
 		}
 	}
-	mo.updateFindings(byCheckup, severe, nil)
+	mo.updateFindings(checkVulnerabilities, severe, nil)
 	return mo.w.Survey(context.WithoutCancel(ctx), survey)
 }

@@ -40,17 +40,17 @@ type ProbeSite struct {
 // Row is a website as all its probe sites see it.
 type Row struct {
 	Entry
-	Owner      identity.Site  `json:"owner" doc:"the site that has entered it"`
-	Reach      Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
-	Problems   []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
-	Unread     int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
-	Level      int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
-	Took       time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
-	Until      time.Time      `json:"certificate_until,omitzero"`
-	Hours      Series         `json:"hours"`
-	Rounds     int            `json:"rounds" doc:"in 30 days"`
-	Failed     int            `json:"failed"`
-	ProbeSites []ProbeSite    `json:"vantages"`
+	Owner        identity.Site  `json:"owner" doc:"the site that has entered it"`
+	Reach        Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
+	Problems     []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
+	Unread       int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
+	Level        int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
+	ResponseTime time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
+	Until        time.Time      `json:"certificate_until,omitzero"`
+	Hours        Series         `json:"hours"`
+	Rounds       int            `json:"rounds" doc:"in 30 days"`
+	Failed       int            `json:"failed"`
+	ProbeSites   []ProbeSite    `json:"vantages"`
 }
 
 // AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
@@ -189,7 +189,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 			r.Failed = r.Failed + days.Failed[i]
 		}
 		if v.Reach == Up {
-			r.Took = max(r.Took, s.Phases.Total())
+			r.ResponseTime = max(r.ResponseTime, s.Phases.Total())
 		}
 		r.Unread = max(r.Unread, s.UnreadCount)
 		if s.Certificate != nil {
@@ -207,13 +207,13 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	}
 	found[checks.Down] = r.Reach == Down
 	found[kindDownHere] = r.Reach == Partly
-	for _, m := range alertKinds() {
-		if !found[m.kind] {
+	for _, spec := range alertKinds() {
+		if !found[spec.kind] {
 			continue
 		}
-		r.Level = cmp.Or(r.Level, int(m.level))
-		if m.kind != checks.Down && m.kind != kindDownHere {
-			r.Problems = append(r.Problems, m.kind)
+		r.Level = cmp.Or(r.Level, int(spec.level))
+		if spec.kind != checks.Down && spec.kind != kindDownHere {
+			r.Problems = append(r.Problems, spec.kind)
 		}
 	}
 	return r
@@ -240,7 +240,7 @@ func (w *Watcher) Website(key Key) (Row, error) {
 
 // Overview lists the websites that are monitored here or below.
 func (w *Watcher) Overview(f Filter) Overview {
-	b := Overview{Reach: map[Reach]int{}, Rows: []Row{}}
+	overview := Overview{Reach: map[Reach]int{}, Rows: []Row{}}
 	now := time.Now()
 	scope := cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
@@ -250,25 +250,25 @@ func (w *Watcher) Overview(f Filter) Overview {
 				!slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
 			continue
 		}
-		b.Reach[r.Reach]++
-		b.All = b.All + 1
-		b.Unsafe = b.Unsafe + min(len(r.Problems), 1)
-		b.Rounds = b.Rounds + r.Rounds
-		b.Failed = b.Failed + r.Failed
+		overview.Reach[r.Reach]++
+		overview.All = overview.All + 1
+		overview.Unsafe = overview.Unsafe + min(len(r.Problems), 1)
+		overview.Rounds = overview.Rounds + r.Rounds
+		overview.Failed = overview.Failed + r.Failed
 		if f.matches(r) {
 			for i := range r.ProbeSites {
 				r.ProbeSites[i].Sighting = nil
 			}
-			b.Rows = append(b.Rows, r)
+			overview.Rows = append(overview.Rows, r)
 		}
 	}
 	const healthyLevel = 5
-	slices.SortFunc(b.Rows, func(x, y Row) int {
+	slices.SortFunc(overview.Rows, func(x, y Row) int {
 		return cmp.Or(cmp.Or(x.Level, healthyLevel)-cmp.Or(y.Level, healthyLevel), cmp.Compare(x.ID, y.ID),
 			cmp.Compare(x.Owner, y.Owner))
 	})
-	b.Rows, b.Matching = paging.Slice(b.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
-	return b
+	overview.Rows, overview.Matching = paging.Slice(overview.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
+	return overview
 }
 
 func (f Filter) matches(r Row) bool {

@@ -162,16 +162,16 @@ func newPolicySet() *policySet {
 
 // Build implements policy.Builder.
 func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k := newPolicySet()
+	set := newPolicySet()
 	refused := map[policy.Key]string{}
 	for _, doc := range docs {
-		if err := k.add(doc); err != nil {
+		if err := set.add(doc); err != nil {
 			refused[doc.Key] = err.Error()
 		}
 	}
 	return func(context.Context) (int, error) {
-		close(w.policies.Swap(k).replaced)
-		return len(k.entries), nil
+		close(w.policies.Swap(set).replaced)
+		return len(set.entries), nil
 	}, refused
 }
 

@@ -15,23 +15,25 @@ type CheckType string
 
 // The check types.
 const (
-	byReach   CheckType = "reach"
-	byPage    CheckType = "page"
-	byAround  CheckType = "around"
-	byBrowser CheckType = "browser"
-	byCheckup CheckType = "checkup"
+	checkReach            CheckType = "reach"
+	checkPage             CheckType = "page"
+	checkSurroundingsType CheckType = "around"
+	checkBrowser          CheckType = "browser"
+	checkVulnerabilities  CheckType = "checkup"
 )
 
 // Finding is an alarming sign. It stays open for as long as the sign is seen.
 type Finding struct {
 	webpage.Sign
 	ID    string    `json:"id"`
-	Lens  CheckType `json:"lens" enum:"reach,page,around,browser,checkup"`
+	Check CheckType `json:"lens" enum:"reach,page,around,browser,checkup"`
 	Since time.Time `json:"since"`
 }
 
 // isAboutContent reports whether the finding has a baseline, and can therefore be accepted.
-func (f Finding) isAboutContent() bool { return f.Lens != byReach && f.Lens != byCheckup }
+func (f Finding) isAboutContent() bool {
+	return f.Check != checkReach && f.Check != checkVulnerabilities
+}
 
 // Episode is a period during which there were findings of one kind.
 type Episode struct {
@@ -93,9 +95,9 @@ const (
 // shiftedTo returns a copy with the given number of steps, whose first step contains now.
 func (s Series) shiftedTo(now time.Time, step time.Duration, steps int) Series {
 	out := Series{Newest: now.Truncate(step), Rounds: make([]int, steps), Failed: make([]int, steps)}
-	passed := min(max(0, int(out.Newest.Sub(s.Newest)/step)), steps)
-	copy(out.Rounds[passed:], s.Rounds)
-	copy(out.Failed[passed:], s.Failed)
+	elapsedSteps := min(max(0, int(out.Newest.Sub(s.Newest)/step)), steps)
+	copy(out.Rounds[elapsedSteps:], s.Rounds)
+	copy(out.Failed[elapsedSteps:], s.Failed)
 	return out
 }
 

@@ -125,7 +125,7 @@ func (im *importer) importLines(body []byte) {
 		}
 		var urls, words []string
 		for _, word := range splitItems(line) {
-			if before, after, is := strings.Cut(word, ":http"); is {
+			if before, after, found := strings.Cut(word, ":http"); found {
 				words = append(words, before)
 				word = "http" + after
 			}
@@ -216,9 +216,9 @@ func pageURL(s string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, notAddress := netip.ParseAddr(u.Hostname())
+	_, addrErr := netip.ParseAddr(u.Hostname())
 	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 ||
-		notAddress != nil && !hostPattern.MatchString(u.Hostname()) {
+		addrErr != nil && !hostPattern.MatchString(u.Hostname()) {
 		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
 	}
 	return s, nil

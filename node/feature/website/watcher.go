@@ -93,9 +93,9 @@ func New(c Config) (*Watcher, error) {
 
 // jobKind is a kind of job with its own workers, so that a queue for the browser delays no basic round.
 type jobKind struct {
-	workers int
-	due     func(*monitor, time.Time) time.Time // zero: not due
-	do      func(*monitor, context.Context) error
+	freeWorkers int
+	due         func(*monitor, time.Time) time.Time // zero: not due
+	do          func(*monitor, context.Context) error
 }
 
 func jobKinds() []*jobKind {
@@ -103,7 +103,7 @@ func jobKinds() []*jobKind {
 		{64, (*monitor).roundDue, (*monitor).round},
 		{1, (*monitor).renderDue, (*monitor).render},
 		{8, (*monitor).surroundingsDue, (*monitor).checkSurroundings},
-		{2, (*monitor).checkupDue, (*monitor).checkup},
+		{2, (*monitor).scanDue, (*monitor).scanVulnerabilities},
 	}
 }
 
@@ -121,22 +121,22 @@ func (w *Watcher) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var tick <-chan time.Time
-	for k := w.policies.Load(); ; {
-		if tick == nil && len(k.entries)+len(s.monitors) > 0 {
+	for policies := w.policies.Load(); ; {
+		if tick == nil && len(policies.entries)+len(s.monitors) > 0 {
 			tick = time.After(time.Second)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case p := <-s.done:
-			s.busy[p].workers++
-			delete(s.busy, p)
-		case <-k.replaced:
-			k = w.policies.Load()
-			s.plan(k)
+		case mo := <-s.done:
+			s.busy[mo].freeWorkers++
+			delete(s.busy, mo)
+		case <-policies.replaced:
+			policies = w.policies.Load()
+			s.plan(policies)
 		case <-tick:
 			tick = nil
-			s.plan(k)
+			s.plan(policies)
 		}
 		s.dispatch(ctx)
 	}
@@ -156,52 +156,54 @@ type schedule struct {
 
 // plan creates and removes monitors to match the policies for this node. It then queues the due jobs, longest waiting
 // first.
-func (s *schedule) plan(k *policySet) {
+func (s *schedule) plan(policies *policySet) {
 	s.queues = map[*jobKind][]*monitor{}
 	isLeader, now := s.IsLeader(), time.Now()
-	ours := func(key Key) bool { return k.entries[key] != nil && slices.Contains(k.entries[key].From, s.Site) }
-	maps.DeleteFunc(s.monitors, func(key Key, p *monitor) bool { return s.busy[p] == nil && (!isLeader || !ours(key)) })
+	isProbedHere := func(key Key) bool {
+		return policies.entries[key] != nil && slices.Contains(policies.entries[key].From, s.Site)
+	}
+	maps.DeleteFunc(s.monitors, func(key Key, mo *monitor) bool { return s.busy[mo] == nil && (!isLeader || !isProbedHere(key)) })
 	if !isLeader {
 		return
 	}
-	s.deleteUnmonitored(ours)
-	s.alertIfDownEverywhere(k, now)
+	s.deleteUnmonitored(isProbedHere)
+	s.alertIfDownEverywhere(policies, now)
 	var idle []*monitor
-	for key := range k.entries {
-		if ours(key) && s.monitors[key] == nil {
+	for key := range policies.entries {
+		if isProbedHere(key) && s.monitors[key] == nil {
 			s.monitors[key] = s.newMonitor(key)
 		}
-		if p := s.monitors[key]; p != nil && s.busy[p] == nil {
-			p.applyPolicies(k)
-			idle = append(idle, p)
+		if mo := s.monitors[key]; mo != nil && s.busy[mo] == nil {
+			mo.applyPolicies(policies)
+			idle = append(idle, mo)
 		}
 	}
-	for _, l := range s.kinds {
-		queue := slices.DeleteFunc(slices.Clone(idle), func(p *monitor) bool {
-			due := l.due(p, now)
+	for _, kind := range s.kinds {
+		queue := slices.DeleteFunc(slices.Clone(idle), func(mo *monitor) bool {
+			due := kind.due(mo, now)
 			return due.IsZero() || due.After(now)
 		})
-		slices.SortFunc(queue, func(a, b *monitor) int { return l.due(a, now).Compare(l.due(b, now)) })
-		s.queues[l] = queue
+		slices.SortFunc(queue, func(a, b *monitor) int { return kind.due(a, now).Compare(kind.due(b, now)) })
+		s.queues[kind] = queue
 	}
 }
 
 func (s *schedule) dispatch(ctx context.Context) {
-	for _, l := range s.kinds {
-		for ; l.workers > 0 && len(s.queues[l]) > 0; s.queues[l] = s.queues[l][1:] {
-			p := s.queues[l][0]
-			if s.busy[p] != nil {
+	for _, kind := range s.kinds {
+		for ; kind.freeWorkers > 0 && len(s.queues[kind]) > 0; s.queues[kind] = s.queues[kind][1:] {
+			mo := s.queues[kind][0]
+			if s.busy[mo] != nil {
 				continue
 			}
-			s.busy[p] = l
-			l.workers--
+			s.busy[mo] = kind
+			kind.freeWorkers--
 			s.jobs.Go(func() {
 				// A page that causes a panic must not stop the monitoring of the others.
-				if err := task.Catch(func() error { return p.runJob(ctx, l.do) }); ctx.Err() == nil {
-					s.reportError(p.key, err)
+				if err := task.Catch(func() error { return mo.runJob(ctx, kind.do) }); ctx.Err() == nil {
+					s.reportError(mo.key, err)
 				}
 				select {
-				case s.done <- p:
+				case s.done <- mo:
 				case <-ctx.Done():
 				}
 			})
@@ -210,11 +212,11 @@ func (s *schedule) dispatch(ctx context.Context) {
 }
 
 // deleteUnmonitored deletes the stored data of websites that this site no longer monitors.
-func (w *Watcher) deleteUnmonitored(ours func(Key) bool) {
+func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
 	for key, from := range w.seen {
-		if from[w.Site] != nil && !ours(key) {
+		if from[w.Site] != nil && !isProbedHere(key) {
 			deleted = append(deleted, key.String())
 			delete(from, w.Site)
 		}

@@ -64,7 +64,7 @@ func TestCertificate(t *testing.T) {
 	if s.expect("a known one", ""); s.post.has(checks.Certificate) || s.post.Phases.TLS == 0 {
 		t.Errorf("%+v", s.post.Sighting)
 	}
-	if signs := checks.Reach(s.post.looker().Get(t.Context()),
+	if signs := checks.Reach(s.post.checker().Get(t.Context()),
 		secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
 		t.Errorf("a day before its end: %v", signs)
 	}
@@ -207,7 +207,7 @@ func TestCheckups(t *testing.T) {
 	quiet := func(when string) {
 		t.Helper()
 		before := p.asked.Load()
-		if s.expect(when, "", (*monitor).checkup); p.asked.Load() != before+1 {
+		if s.expect(when, "", (*monitor).scanVulnerabilities); p.asked.Load() != before+1 {
 			t.Fatalf("%s: %d requests", when, p.asked.Load()-before)
 		}
 	}
@@ -221,13 +221,13 @@ func TestCheckups(t *testing.T) {
 		Rate:      500,
 	})
 	check(t, err)
-	s.expect("a sound site", "", (*monitor).checkup)
+	s.expect("a sound site", "", (*monitor).scanVulnerabilities)
 	echo(strings.Clone)
 	p.show("/.git/HEAD", "ref: refs/heads/main\n")
 	s.post.Checkups[0].At = time.Now().Add(-2 * day)
 	quiet("after two days")
 	s.KeyPeriod = func() bool { return true }
-	s.expect("after two days of a key period", "weakness", (*monitor).checkup)
+	s.expect("after two days of a key period", "weakness", (*monitor).scanVulnerabilities)
 	if len(s.post.Checkups) != 2 || len(s.surveys) != 2 {
 		t.Fatalf("results: %v", s.post.Checkups)
 	}
