@@ -50,8 +50,8 @@ func alertKinds() []alertKind {
 	}
 }
 
-// updateFindings replaces the findings of one check type with the given signs, and reports whether the findings
-// changed. saveEvidence, if not nil, stores evidence and returns its ID.
+// updateFindings replaces the findings of one check type with the given signs, the suspicious observations of that
+// check. It reports whether the findings changed. saveEvidence, if not nil, stores evidence and returns its ID.
 func (mo *monitor) updateFindings(
 	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
 ) (changed bool) {
@@ -62,6 +62,7 @@ func (mo *monitor) updateFindings(
 	mo.Findings = slices.DeleteFunc(slices.Clone(before), func(f Finding) bool { return f.Check == checkType })
 	for _, s := range signs {
 		f := Finding{Sign: s, ID: docstore.NewID(), Check: checkType, Since: time.Now()}
+		// A sign that was already a finding keeps its ID and start time.
 		if i := slices.IndexFunc(before, func(f Finding) bool { return f.Mark() == s.Mark() }); i >= 0 {
 			f.ID = before[i].ID
 			f.Since = before[i].Since
@@ -77,13 +78,15 @@ func (mo *monitor) updateFindings(
 	alerted := mo.updateEpisodes(newSigns, evidence)
 	changed = alerted || len(before) != len(mo.Findings)
 	if changed || len(newSigns) > 0 {
+		// A zero time makes runJob store the sighting.
 		mo.publishedAt = time.Time{}
 	}
 	return changed
 }
 
-// updateEpisodes begins and ends episodes. Each episode begins with an alert. Further signs of the same kind, such as
-// spam that changes with every request, begin at most one new episode an hour.
+// updateEpisodes begins and ends episodes, the periods during which there are findings of one kind. Each episode begins
+// with an alert. Further signs of the same kind, such as spam that changes with every request, begin at most one new
+// episode an hour.
 func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evidence func() string) (alerted bool) {
 	const maxEpisodes = 20
 	now := time.Now()
@@ -105,6 +108,7 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		}
 		mo.w.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
 	}
+	// Keep the newest maxEpisodes episodes, and any that are still open.
 	n := 0
 	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool {
 		n++

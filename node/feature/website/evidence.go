@@ -15,8 +15,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Evidence is a page as it was when an episode began, together with its earlier state. It is replicated upward, so
-// personal numbers are masked, and only the hash is kept of a page that leaks them.
+// Evidence is a page as it was when a problem was first found, together with its earlier state. It is replicated
+// upward, so personal numbers are masked, and only the hash is kept of a page that leaks them.
 type Evidence struct {
 	URL     string         `json:"url"`
 	At      time.Time      `json:"at"`
@@ -26,8 +26,9 @@ type Evidence struct {
 	Added   []string       `json:"added,omitempty"`
 	Source  string         `json:"source,omitempty" doc:"its first 256 KiB; never show it as HTML"`
 	SM3     string         `json:"sm3,omitempty" doc:"of the whole source in UTF-8, before masking"`
-	Before  []byte         `json:"before,omitempty" doc:"JPEG"`
-	After   []byte         `json:"after,omitempty" doc:"JPEG, once the browser has been there"`
+	// Before and After are screenshots. After is added once the browser check has run.
+	Before []byte `json:"before,omitempty" doc:"JPEG"`
+	After  []byte `json:"after,omitempty" doc:"JPEG, once the browser has been there"`
 }
 
 // Evidence returns evidence that a probe site has stored.

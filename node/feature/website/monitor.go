@@ -20,10 +20,13 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// republishInterval is how often an unchanged sighting is stored, and thereby replicated upward.
+// republishInterval is how often an unchanged sighting (this site's view of a website) is stored, and thereby
+// replicated upward.
 const republishInterval = 30 * time.Minute
 
-// baselines describes a website in its healthy state. It is not replicated beyond the probe site.
+// baselines describes a website in its healthy state. It is not replicated beyond the probe site. Page, Around and
+// Browser belong to the basic check, the surroundings check (cloaking, files and links) and the browser check.
+// Whereabouts holds the addresses that the name is known to resolve to.
 type baselines struct {
 	URL          string                `json:"url"`
 	Page         webpage.Baseline      `json:"page"`
@@ -64,6 +67,8 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	if reflect.DeepEqual(e, mo.Entry) {
 		return
 	}
+	// A new URL starts from scratch. Any other change reruns the checks, and a requested recheck also repeats the
+	// vulnerability scan.
 	if e.URL != mo.Entry.URL {
 		mo.Sighting, mo.digest = Sighting{}, 0
 	} else if mo.markUrgent(); e.Asked != mo.Entry.Asked {
@@ -191,6 +196,7 @@ func (mo *monitor) round(ctx context.Context) error {
 		mo.w.Failed.Add(1)
 	}
 	if response.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
+		// The low bit is set because 0 means that no page was received.
 		mo.digest = v.Page.Digest() | 1
 	}
 	if mo.evaluate(checkPage, &mo.baselines.Page, v, response.OK() && !placeholder) {
@@ -271,6 +277,7 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	complete := ctx.Err() == nil
 	v.Signs = append(v.Signs, check.Attachments(attachmentCtx, known)...)
 	mo.noteUnread(known)
+	// The page's files have changed, so schedule the browser check as if the page had.
 	if mo.baselines.Around.Seen && filesDigest != known.Digest {
 		mo.Browser.Digest = 0
 	}
@@ -337,14 +344,16 @@ func (mo *monitor) scanDue(time.Time) time.Time {
 	return mo.scanConsideredAt.Add(mo.Entry.interval())
 }
 
-// scanVulnerabilities runs a vulnerability scan once a week, or once a day in a key period, and only under a recorded
-// authorisation.
+// scanVulnerabilities runs a vulnerability scan (a "checkup") once a week, or once a day in a key period (a time of
+// heightened protection), and only under a recorded authorisation.
 func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	now, period := time.Now(), 7*day
 	if mo.w.KeyPeriod() {
 		period = day
 	}
 	mo.scanConsideredAt = now
+	// NextCheckup is set only after a scan, so Checkups is not empty. The second test applies a period that has become
+	// shorter since.
 	if now.Before(mo.NextCheckup) && now.Sub(mo.Checkups[0].At).Abs() < period {
 		return nil
 	}
@@ -365,6 +374,7 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
+	// The last argument is the pause between requests, which keeps to the authorised rate.
 	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
 		max(mo.w.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
 	result.Permit = permit.Reference

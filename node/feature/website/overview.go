@@ -40,17 +40,20 @@ type ProbeSite struct {
 // Row is a website as all its probe sites see it.
 type Row struct {
 	Entry
-	Owner        identity.Site  `json:"owner" doc:"the site that has entered it"`
-	Reach        Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
-	Problems     []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
-	Unread       int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
-	Level        int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
-	ResponseTime time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
-	Until        time.Time      `json:"certificate_until,omitzero"`
-	Hours        Series         `json:"hours"`
-	Rounds       int            `json:"rounds" doc:"in 30 days"`
-	Failed       int            `json:"failed"`
-	ProbeSites   []ProbeSite    `json:"vantages"`
+	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
+	Reach Reach         `json:"reach" enum:"up,partly,down,unknown,paused"`
+	// Problems lists the kinds of finding other than an outage, most severe first.
+	Problems []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
+	Unread   int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
+	// Level is that of the most severe problem or outage, from 1 (critical) to 4, or 0 if there is none.
+	Level int `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
+	// ResponseTime is that of the slowest probe site that reaches the website.
+	ResponseTime time.Duration `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
+	Until        time.Time     `json:"certificate_until,omitzero"`
+	Hours        Series        `json:"hours"`
+	Rounds       int           `json:"rounds" doc:"in 30 days"`
+	Failed       int           `json:"failed"`
+	ProbeSites   []ProbeSite   `json:"vantages"`
 }
 
 // AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
@@ -71,7 +74,8 @@ type Filter struct {
 	Text   string `query:"q" maxLength:"200" doc:"in ID, name, unit or address"`
 	Only   string `query:"only" enum:",unreachable,unsafe"`
 	Offset int    `query:"offset" minimum:"0"`
-	Limit  int    `query:"limit" minimum:"0" maximum:"10000" doc:"100 without it"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"10000" doc:"100 without it"`
 }
 
 // Overview lists the websites of a scope, those with problems first. Its counts cover the whole scope.
@@ -85,7 +89,8 @@ type Overview struct {
 	Rows     []Row         `json:"rows"`
 }
 
-// indexSighting caches a sighting from the observation store. A sighting from a site below is untrusted input.
+// indexSighting caches a sighting, one probe site's view of a website, from the observation store. A sighting from a
+// site below is untrusted input.
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
 	key := Key{identity.Site(owner), id}
@@ -144,6 +149,7 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 			continue
 		case s == nil || s.Entry.URL != e.URL:
 			v.Sighting = nil
+		// The result is paused or too old, so Reach stays Unknown.
 		case s.Entry.Paused || now.Sub(s.At) > republishInterval+3*e.interval()+5*time.Minute:
 		case s.has(checks.Down):
 			v.Reach = Down
@@ -225,6 +231,7 @@ func (w *Watcher) Website(key Key) (Row, error) {
 	all := w.entries()
 	if key.Owner == "" {
 		for k := range all {
+			// Once this site's own entry is found, it stays. Otherwise the lowest site code wins.
 			if k.ID == key.ID && key.Owner != w.Site && (key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site) {
 				key = k
 			}

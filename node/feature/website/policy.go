@@ -32,19 +32,25 @@ const (
 
 // Entry describes a monitored website and how to check it.
 type Entry struct {
-	ID        string          `json:"id" doc:"the site ID (网站标识码), or any short name"`
-	URL       string          `json:"url"`
-	Name      string          `json:"name,omitempty"`
-	Unit      string          `json:"unit,omitempty" doc:"who answers for it"`
-	From      []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
-	Every     int             `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
-	Expect    string          `json:"expect,omitempty" doc:"words that the page must show"`
-	Addresses []string        `json:"addresses,omitempty" doc:"networks to which its name may lead; none: they are learnt"`
-	Resolvers []string        `json:"resolvers,omitempty" doc:"asked beside the node's own"`
-	Trusted   []string        `json:"trusted,omitempty" doc:"domains that are not foreign to it"`
-	Inside    bool            `json:"inside,omitempty" doc:"it lies in an inner network"`
-	Paused    bool            `json:"paused,omitempty"`
+	ID   string `json:"id" doc:"the site ID (网站标识码), or any short name"`
+	URL  string `json:"url"`
+	Name string `json:"name,omitempty"`
+	// Unit is the organisation that is responsible for the website.
+	Unit string `json:"unit,omitempty" doc:"who answers for it"`
+	// From lists the probe sites. It defaults to the site that registered the website.
+	From []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
+	// Every is the number of seconds between checks; the default is 300.
+	Every  int    `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
+	Expect string `json:"expect,omitempty" doc:"words that the page must show"`
+	// Addresses lists the networks that the name may resolve to. If it is empty, they are learned.
+	Addresses []string `json:"addresses,omitempty" doc:"networks to which its name may lead; none: they are learnt"`
+	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
+	// Trusted lists other domains that belong with the website, and so are not suspicious.
+	Trusted []string `json:"trusted,omitempty" doc:"domains that are not foreign to it"`
+	Inside  bool     `json:"inside,omitempty" doc:"it lies in an inner network"`
+	Paused  bool     `json:"paused,omitempty"`
 
+	// Asked counts the requests for an immediate recheck. A change makes the probe sites run all checks.
 	Asked    int      `json:"asked,omitempty" doc:"counts the calls to look at once"`
 	Accepted []string `json:"accepted,omitempty" doc:"the findings that a person has last called harmless"`
 

@@ -13,7 +13,8 @@ import (
 // CheckType is a kind of check. Each kind opens and closes its own findings.
 type CheckType string
 
-// The check types.
+// The check types cover reachability, the page's content, its surroundings (cloaking, files and links), the page as a
+// browser renders it, and the vulnerability scan.
 const (
 	checkReach            CheckType = "reach"
 	checkPage             CheckType = "page"
@@ -22,7 +23,8 @@ const (
 	checkVulnerabilities  CheckType = "checkup"
 )
 
-// Finding is an alarming sign. It stays open for as long as the sign is seen.
+// Finding is a suspicious observation (webpage.Sign) that differs from the website's healthy state. It stays open for
+// as long as the sign is seen.
 type Finding struct {
 	webpage.Sign
 	ID    string    `json:"id"`
@@ -58,13 +60,16 @@ type Sighting struct {
 	Hours       Series              `json:"hours"`
 	Days        Series              `json:"days"`
 
+	// Around is the last check of the page's surroundings: its files, its links and cloaking.
 	Around      Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
 	Unread      []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
 	UnreadCount int                 `json:"unread_count,omitempty" doc:"all of them"`
 	Browser     Pass                `json:"browser,omitzero"`
-	Checkups    []vulnscan.Result   `json:"checkups,omitempty" doc:"the last two, newest first"`
-	NextCheckup time.Time           `json:"next_checkup,omitzero"`
-	Forbidden   string              `json:"forbidden,omitempty" doc:"why there is no checkup now"`
+	// Checkups holds the last two vulnerability scans, newest first.
+	Checkups    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
+	NextCheckup time.Time         `json:"next_checkup,omitzero"`
+	// Forbidden is the reason why no vulnerability scan may run now.
+	Forbidden string `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
 // Pass is the last run of a check that is not part of every round.

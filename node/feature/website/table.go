@@ -21,6 +21,7 @@ import (
 )
 
 var (
+	// yamlKey recognizes a policy in YAML or JSON by a top-level key, or by a list item that begins with id or url.
 	yamlKey     = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
 	hostPattern = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
 	notInID     = regexp.MustCompile(`[^\w.-]+`)
@@ -54,7 +55,7 @@ func Format() listfile.Format {
 			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
 			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
 		},
-		// the builder reports YAML errors
+		// A YAML document is passed on unchanged, and Watcher.Build reports its errors.
 		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) },
 		Convert:   convert,
 	}
@@ -125,6 +126,7 @@ func (im *importer) importLines(body []byte) {
 		}
 		var urls, words []string
 		for _, word := range splitItems(line) {
+			// Split "name:http://…" into the name and the URL.
 			if before, after, found := strings.Cut(word, ":http"); found {
 				words = append(words, before)
 				word = "http" + after
@@ -135,6 +137,7 @@ func (im *importer) importLines(body []byte) {
 				words = append(words, word)
 			}
 		}
+		// A line without a URL before the first website is taken as a title, and skipped.
 		switch place := listfile.Line(number); {
 		case len(urls) == 1:
 			im.addWithDefaults(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})

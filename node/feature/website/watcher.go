@@ -51,7 +51,8 @@ type Watcher struct {
 	screenshots   *lwwstore.Collection[[]byte]
 	evidence      *lwwstore.Collection[Evidence]
 	urlCheckSlot  chan struct{}
-	// wait before a failure is confirmed; also four times the pause between a checkup's requests
+	// retryDelay is the wait before a failure is confirmed. A quarter of it is the minimum pause between the requests
+	// of a vulnerability scan.
 	retryDelay time.Duration
 
 	mu   sync.Mutex
