@@ -72,9 +72,9 @@ type PageLoad struct {
 // Open loads the client's website in a browser that Find returned. On error, the trace covers the events up to the
 // error.
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
-	ctx, end := context.WithCancelCause(ctx)
-	defer end(nil)
-	defer time.AfterFunc(pageLoadTimeout, func() { end(errors.New("it timed out")) }).Stop()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) }).Stop()
 	p, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err
@@ -88,7 +88,7 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	t := &tab{
 		client:  client,
 		events:  make(chan any, requestsMax),
-		crashed: func() { end(errors.New("it took too much memory or processor time")) },
+		crashed: func() { cancel(errors.New("it took too much memory or processor time")) },
 	}
 	if err := chromedp.Listen(window, t.onEvent); err != nil {
 		p.stop()
@@ -105,7 +105,7 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	if err != nil {
 		err = fmt.Errorf("the browser could not finish the page: %w", cmp.Or(context.Cause(ctx), err))
 	}
-	end(nil)
+	cancel(nil)
 	servers.Wait()
 	return t.result, err
 }
@@ -202,52 +202,52 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 			r.Body = append(r.Body, part.Bytes...)
 		}
 	}
-	a := t.client.Do(ctx, r)
-	t.bytes.Add(int64(len(a.Body)))
+	response := t.client.Do(ctx, r)
+	t.bytes.Add(int64(len(response.Body)))
 	step := Step{
 		Type:    strings.ToLower(string(e.ResourceType)),
 		URL:     to.String(),
-		Status:  a.Status,
-		Bytes:   len(a.Body),
-		Inward:  errors.Is(a.Err, fetch.ErrNotPublic),
-		Program: IsProgram(a),
+		Status:  response.Status,
+		Bytes:   len(response.Body),
+		Inward:  errors.Is(response.Err, fetch.ErrNotPublic),
+		Program: IsProgram(response),
 	}
 	step.Framed = e.FrameID != t.frame
 	if e.ResourceType == network.ResourceTypeDocument && !step.Framed {
 		step.Type = Navigation
 	}
-	if a.Err != nil {
-		step.Error = a.Err.Error()
+	if response.Err != nil {
+		step.Error = response.Err.Error()
 	}
-	t.recordStep(step, a.Body)
-	if a.Err != nil || step.Program {
+	t.recordStep(step, response.Body)
+	if response.Err != nil || step.Program {
 		return nil
 	}
-	answer := &intercept.FulfillRequestParams{
+	reply := &intercept.FulfillRequestParams{
 		RequestID:      e.RequestID,
-		ResponseCode:   int64(a.Status),
+		ResponseCode:   int64(response.Status),
 		ResponsePhrase: "-",
-		Body:           a.Body,
+		Body:           response.Body,
 	}
-	if len(a.Body) == 0 {
-		answer.Body = []byte{'\n'} // an empty body would mean "ask the network"
+	if len(response.Body) == 0 {
+		reply.Body = []byte{'\n'} // an empty body would mean "ask the network"
 	}
-	for name, values := range a.Header {
+	for name, values := range response.Header {
 		for _, value := range values {
-			answer.ResponseHeaders = append(answer.ResponseHeaders, &intercept.HeaderEntry{
+			reply.ResponseHeaders = append(reply.ResponseHeaders, &intercept.HeaderEntry{
 				Name:  name,
 				Value: strings.ToValidUTF8(value, ""),
 			})
 		}
 	}
-	return answer
+	return reply
 }
 
 // IsProgram reports whether a response is an executable, by its first bytes or its download file name.
 func IsProgram(a *fetch.Answer) bool {
 	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // without the header there is no name
-	windows := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
-	return windows || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
+	isPE := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
+	return isPE || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
 }
 
 // load returns when the page has become idle, or after loadingMax.
@@ -260,12 +260,12 @@ func (t *tab) load(ctx context.Context) error {
 		return err
 	}
 	t.loading.Store(true)
-	went, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Site.String()})
+	navigated, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Site.String()})
 	if err != nil {
 		return err
 	}
-	if went.ErrorText != "" {
-		return errors.New(webpage.Clip(went.ErrorText))
+	if navigated.ErrorText != "" {
+		return errors.New(webpage.Clip(navigated.ErrorText))
 	}
 	for end := time.After(loadingMax); ; {
 		served := t.served.Load()
