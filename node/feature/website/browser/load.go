@@ -50,14 +50,16 @@ var appearance string
 
 // Step is a request that a page made.
 type Step struct {
-	Type    string `json:"type"`
-	URL     string `json:"url"`
-	Status  int    `json:"status,omitempty"`
-	Bytes   int    `json:"bytes,omitempty"`
-	Error   string `json:"error,omitempty"`
-	Framed  bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
-	Inward  bool   `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
-	Program bool   `json:"program,omitempty" doc:"what came is executable"`
+	Type   string `json:"type"`
+	URL    string `json:"url"`
+	Status int    `json:"status,omitempty"`
+	Bytes  int    `json:"bytes,omitempty"`
+	Error  string `json:"error,omitempty"`
+	Framed bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
+	// Inward means that the request was refused because its address is not public.
+	Inward bool `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
+	// Program means that the response is an executable.
+	Program bool `json:"program,omitempty" doc:"what came is executable"`
 }
 
 // PageLoad is the behaviour and the final content of a page.
@@ -178,6 +180,7 @@ func (t *tab) recordStep(s Step, body []byte) {
 	s.URL = webpage.Clip(s.URL)
 	s.Error = webpage.Clip(s.Error)
 	t.result.Trace = append(t.result.Trace, s)
+	// Keep the code of scripts and WebAssembly modules for analysis.
 	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") ||
 		bytes.HasPrefix(body, []byte("\x00asm")) {
 		t.result.Code = append(t.result.Code, string(body))
@@ -276,6 +279,7 @@ func (t *tab) load(ctx context.Context) error {
 		case <-end:
 			return nil
 		case <-time.After(idleThreshold):
+			// The page is idle if it had loaded, no event was pending, and none has arrived during the wait.
 			if !loading && t.received.Load() == served {
 				return nil
 			}
