@@ -135,35 +135,35 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 // discoverAttachments records the attachments of a page, and removes those that it no longer links to. One that leaks
 // data is kept until the server stops serving it. For a linked page, a few links of unknown type that the front page
 // lacks are recorded too, as guesses.
-func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
+func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *Surroundings) {
 	const guessesMax = 8
 	linked := map[string]bool{}
-	inner := address != c.Client.Site.String()
+	isLinkedPage := address != c.Client.Site.String()
 	guesses := 0
-	lists := inner && rosterPattern.MatchString(p.Title)
+	isRosterPage := isLinkedPage && rosterPattern.MatchString(p.Title)
 	for _, r := range collectRefs(p) {
-		at := r.URL.String()
-		own := webpage.SameOwner(c.Client.Site, r.URL)
-		if len(at) >= 1000 || at == address || linked[at] || !isSafeToFetch(r.URL) ||
+		target := r.URL.String()
+		sameOwner := webpage.SameOwner(c.Client.Site, r.URL)
+		if len(target) >= 1000 || target == address || linked[target] || !isSafeToFetch(r.URL) ||
 			!strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
 		// OCR of every news photograph would cost too much
-		scan := r.Use == webpage.Image && own && (lists || rosterPattern.MatchString(r.Text))
-		guess := !isOfferedFile(r, own) && !scan
+		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
+		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
 		if guess &&
-			(r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || isPageURL(r.URL) || front[at] ||
+			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) || frontLinks[target] ||
 				guesses == guessesMax) {
 			continue
 		}
-		linked[at] = true
+		linked[target] = true
 		if guess {
 			guesses++
 		}
-		if a := known.findOrAddAttachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
+		if a := known.findOrAddAttachment(target, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
 			a.Name = documentExtension(r)
 			a.Guess = guess
-			if !own {
+			if !sameOwner {
 				a.Unread = errElsewhere.Error()
 			}
 		}
@@ -254,39 +254,39 @@ func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 // readAttachment updates a from the response, unless ctx ends meanwhile. Earlier findings are kept while the file
 // cannot be fetched.
 func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
-	now, sum := *a, sha256.Sum256(answer.Body)
+	updated, sum := *a, sha256.Sum256(answer.Body)
 	var err error
-	now.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
+	updated.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
 	switch {
-	case now.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
-		now.Sum = nil
-		now.Holds = ""
-		now.Unread = ""
+	case updated.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+		updated.Sum = nil
+		updated.Holds = ""
+		updated.Unread = ""
 	case answer.Status/100 != 2 && answer.Err == nil:
-		now.Sum = nil
-		now.Holds = ""
+		updated.Sum = nil
+		updated.Holds = ""
 		err = fmt.Errorf("the server answers with status %d", answer.Status)
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
-			now.Holds = a.Holds
+			updated.Holds = a.Holds
 		}
 	case answer.Status/100 != 2:
-		now.Sum = nil
+		updated.Sum = nil
 		err = fetchError(answer.Err)
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
-		now.Holds, err = c.readFile(ctx, a.Name, answer)
-		now.Sum, now.Unread = sum[:], ""
+		updated.Holds, err = c.readFile(ctx, a.Name, answer)
+		updated.Sum, updated.Unread = sum[:], ""
 		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
-			now.Sum = nil
-			now.Holds = cmp.Or(now.Holds, a.Holds)
+			updated.Sum = nil
+			updated.Holds = cmp.Or(updated.Holds, a.Holds)
 		}
 	}
 	if err != nil {
-		now.Unread = personal.Redact(webpage.Clip(err.Error()))
+		updated.Unread = personal.Redact(webpage.Clip(err.Error()))
 	}
-	now.Tried = time.Now()
+	updated.Tried = time.Now()
 	if ctx.Err() == nil {
-		*a = now
+		*a = updated
 	}
 }
 

@@ -24,42 +24,42 @@ type Evaluation struct {
 
 // Evaluate runs every check that needs no baseline.
 func (c Checker) Evaluate(ctx context.Context) Evaluation {
-	a := c.Get(ctx)
-	v := c.Read(ctx, a)
-	j := Evaluation{URL: webpage.Clip(a.URL.String()), Title: v.Page.Title, Verdict: "clean"}
-	if a.Status/100 == 2 && !isPage(a) && !textextract.IsText(a.Body) && !textextract.IsMedia(a.Body) {
+	answer := c.Get(ctx)
+	view := c.Read(ctx, answer)
+	result := Evaluation{URL: webpage.Clip(answer.URL.String()), Title: view.Page.Title, Verdict: "clean"}
+	if answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) && !textextract.IsMedia(answer.Body) {
 		var file Attachment
-		c.readAttachment(ctx, &file, c.getFile(ctx, a.URL))
-		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool {
+		c.readAttachment(ctx, &file, c.getFile(ctx, answer.URL))
+		view.Signs = slices.DeleteFunc(view.Signs, func(s webpage.Sign) bool {
 			return s.Kind == webpage.Leak
 		})
-		j.Partial = file.Unread
+		result.Partial = file.Unread
 		if file.Holds != "" {
-			v.Signs = append(v.Signs, leakSign(a.URL, file.Holds))
+			view.Signs = append(view.Signs, leakSign(answer.URL, file.Holds))
 		}
-	} else if a.Address.IsValid() {
-		v.Signs = slices.Concat(v.Signs, c.Cloaked(ctx, v).Signs, c.Files(ctx, v.Page, &Surroundings{}))
+	} else if answer.Address.IsValid() {
+		view.Signs = slices.Concat(view.Signs, c.Cloaked(ctx, view).Signs, c.Files(ctx, view.Page, &Surroundings{}))
 		rendered, err := c.Render(ctx)
 		if err != nil {
-			j.Partial = err.Error()
+			result.Partial = err.Error()
 		}
-		v.Signs = append(v.Signs, rendered.Signs...)
-		j.Trace = rendered.Trace
-		if !v.Leaks() {
-			j.Screenshot = rendered.Screenshot
+		view.Signs = append(view.Signs, rendered.Signs...)
+		result.Trace = rendered.Trace
+		if !view.Leaks() {
+			result.Screenshot = rendered.Screenshot
 		}
 	}
-	j.Signs = Mask(webpage.Gravest(v.Signs, 10))
+	result.Signs = Mask(webpage.Gravest(view.Signs, 10))
 	switch {
-	case len(j.Signs) > 0 && j.Signs[0].Weight == webpage.Sure:
-		j.Verdict = "harmful"
-	case len(j.Signs) > 0 && j.Signs[0].Weight == webpage.Odd:
-		j.Verdict = "suspicious"
-	case !a.OK() || ctx.Err() != nil || j.Partial != "":
-		j.Verdict = "unknown"
+	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Sure:
+		result.Verdict = "harmful"
+	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Odd:
+		result.Verdict = "suspicious"
+	case !answer.OK() || ctx.Err() != nil || result.Partial != "":
+		result.Verdict = "unknown"
 	}
-	j.Signs = append(j.Signs, Reach(a, time.Now())...)
-	return j
+	result.Signs = append(result.Signs, Reach(answer, time.Now())...)
+	return result
 }
 
 // Mask redacts personal numbers in signs, in place.

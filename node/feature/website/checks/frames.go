@@ -23,15 +23,15 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 		if !shown || r.URL.Host != p.URL.Host || seen[r.URL.RequestURI()] || !isSafeToFetch(r.URL) {
 			continue
 		}
-		offer := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // this text makes it count as an attachment
+		attachmentRef := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // this text makes it count as an attachment
 		if documentExtension(r) != "" {
-			combined.Refs = append(combined.Refs, offer)
+			combined.Refs = append(combined.Refs, attachmentRef)
 			continue
 		}
 		seen[r.URL.RequestURI()] = true
 		switch a := c.Client.Get(ctx, r.URL, nil); {
 		case a.Status/100 == 2 && (!isPage(a) || a.Err != nil):
-			combined.Refs = append(combined.Refs, offer)
+			combined.Refs = append(combined.Refs, attachmentRef)
 		case a.OK():
 			v := c.Read(ctx, a)
 			signs = append(signs, annotateLocation(r.URL, onlySure(v.Signs))...)

@@ -84,17 +84,17 @@ func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page,
 	v.Page = page
 }
 
-func findLeak(at *url.URL, text []byte) []webpage.Sign {
+func findLeak(u *url.URL, text []byte) []webpage.Sign {
 	found := personal.Count(personal.Find(text))
 	if !found.Serious() {
 		return nil
 	}
-	return []webpage.Sign{leakSign(at, found.String())}
+	return []webpage.Sign{leakSign(u, found.String())}
 }
 
-func leakSign(at *url.URL, holds string) webpage.Sign {
+func leakSign(u *url.URL, counts string) webpage.Sign {
 	return webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open",
-		"个人信息未脱敏", at.RequestURI()+" ("+holds+")")
+		"个人信息未脱敏", u.RequestURI()+" ("+counts+")")
 }
 
 // Render opens the page in the browser. On error, the view covers the page's behaviour up to the error.

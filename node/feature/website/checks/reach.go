@@ -36,9 +36,9 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}
-	switch failed, isNetErr := errors.AsType[*net.OpError](a.Err); {
+	switch netErr, isNetErr := errors.AsType[*net.OpError](a.Err); {
 	case isNetErr:
-		add(Down, "the connection fails", "连接失败", failed.Err) // omits the local port, which differs each time
+		add(Down, "the connection fails", "连接失败", netErr.Err) // omits the local port, which differs each time
 	case a.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", a.Err)
 	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots
@@ -77,7 +77,7 @@ type KnownAddresses struct {
 // Names resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
 // client different answers, so an unknown address is a hijack only if it does not serve the website.
 func (c Checker) Names(
-	ctx context.Context, resolvers []string, w *KnownAddresses,
+	ctx context.Context, resolvers []string, known *KnownAddresses,
 ) (all []Resolution, signs []webpage.Sign) {
 	name := c.Client.Site.Hostname()
 	if _, err := netip.ParseAddr(name); err == nil {
@@ -97,7 +97,7 @@ func (c Checker) Names(
 			r.Error = err.Error()
 			signs = append(signs,
 				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
-		} else if r.Hijacked = !c.pointsToWebsite(ctx, found, w); r.Hijacked {
+		} else if r.Hijacked = !c.pointsToWebsite(ctx, found, known); r.Hijacked {
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",
 				who+" → "+strings.Join(r.Addresses, " ")))
 		}
@@ -106,15 +106,15 @@ func (c Checker) Names(
 	return all, signs
 }
 
-func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *KnownAddresses) bool {
+func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known *KnownAddresses) bool {
 	const knownMax = 256
-	if len(w.Declared) > 0 {
+	if len(known.Declared) > 0 {
 		return !slices.ContainsFunc(found, func(a netip.Addr) bool {
-			return !slices.ContainsFunc(w.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
+			return !slices.ContainsFunc(known.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
 		})
 	}
 	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool {
-		return slices.Contains(w.Known, a)
+		return slices.Contains(known.Known, a)
 	})
 	if len(c.Client.Addresses) == 0 {
 		return true
@@ -122,14 +122,14 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 	a := c.Get(ctx)
 	validCert := a.Certificate != nil && a.Certificate.Fault == "" && !c.Lexicon.Foreign(c.Client.Site, a.URL)
 	switch page := c.Read(ctx, a).Outline; {
-	case len(w.Known) == 0, validCert:
+	case len(known.Known) == 0, validCert:
 	case a.Status == 0:
 		// next to a known address, it may be in an address family or network that this node cannot reach
 		return len(c.Client.Addresses) < len(found)
-	case w.HadValidCert, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
+	case known.HadValidCert, known.Page != nil && (page == nil || webpage.Compare(known.Page, page).Text >= 50):
 		return false
 	}
-	w.Known = append(w.Known[max(0, len(w.Known)-knownMax):], c.Client.Addresses...)
-	w.HadValidCert = w.HadValidCert || validCert
+	known.Known = append(known.Known[max(0, len(known.Known)-knownMax):], c.Client.Addresses...)
+	known.HadValidCert = known.HadValidCert || validCert
 	return true
 }

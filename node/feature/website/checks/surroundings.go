@@ -137,17 +137,17 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 	banners := map[string]Banner{}
 	for _, u := range sameHostURLs(p, webpage.Image, 4) {
 		file := get(u)
-		was := known.Banners[u.RequestURI()]
-		if sum := crc32.ChecksumIEEE(file); file != nil && sum != was.Sum {
+		stored := known.Banners[u.RequestURI()]
+		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
 			// Editors upload under a new name; intruders overwrite.
-			if now := (Banner{sum, webpage.GridOf(file)}); was.Grid.Differs(now.Grid) < 50 {
-				was = now
+			if now := (Banner{sum, webpage.GridOf(file)}); stored.Grid.Differs(now.Grid) < 50 {
+				stored = now
 			} else {
 				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
 					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
 			}
 		}
-		banners[u.RequestURI()] = was
+		banners[u.RequestURI()] = stored
 	}
 	known.Banners = banners
 	return signs
@@ -166,10 +166,10 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 // Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It records the
 // attachments of all these pages, for Attachments.
 func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
-	const linksPerPass, remembered = 8, 500
+	const linksPerPass, maxRemembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
 	p, signs = c.withFrames(ctx, p)
-	links := sameHostURLs(p, webpage.Link, remembered)
+	links := sameHostURLs(p, webpage.Link, maxRemembered)
 	pages := map[string]bool{c.Client.Site.String(): true}
 	for _, u := range links {
 		pages[u.String()] = true
@@ -196,7 +196,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	known.Bad = nil
 	for _, u := range links {
-		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool {
+		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-maxRemembered):], func(k uint32) bool {
 			return k == key(u)
 		}), key(u))
 		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
@@ -218,7 +218,7 @@ func isSafeToFetch(u *url.URL) bool {
 // checkLinkedPage evaluates a linked page and records its attachments. A link that turns out to be a file is recorded
 // as an attachment itself.
 func (c Checker) checkLinkedPage(
-	ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings,
+	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *Surroundings,
 ) []webpage.Sign {
 	a := c.Client.Get(ctx, u, nil)
 	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
@@ -233,6 +233,6 @@ func (c Checker) checkLinkedPage(
 		return v.Signs
 	}
 	combined, framed := c.withFrames(ctx, v.Page)
-	c.discoverAttachments(u.String(), combined, front, known)
+	c.discoverAttachments(u.String(), combined, frontLinks, known)
 	return append(v.Signs, framed...)
 }
