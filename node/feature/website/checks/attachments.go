@@ -39,14 +39,15 @@ var (
 
 // Attachment is a file that a page links to, as it was last read.
 type Attachment struct {
-	URL    string    `json:"url"`
-	Page   string    `json:"page"`
-	Name   string    `json:"name,omitempty"`  // the extension that marks it as a document
-	Guess  bool      `json:"guess,omitempty"` // not yet known to be a file
-	Tried  time.Time `json:"tried,omitzero"`
-	Sum    []byte    `json:"sum,omitempty"`   // hash of content that need not be read again
-	Holds  string    `json:"holds,omitempty"` // counts of the personal numbers found in it
-	Unread string    `json:"unread,omitempty"`
+	URL   string    `json:"url"`
+	Page  string    `json:"page"`
+	Name  string    `json:"name,omitempty"`  // the extension that marks it as a document
+	Guess bool      `json:"guess,omitempty"` // not yet known to be a file
+	Tried time.Time `json:"tried,omitzero"`
+	Sum   []byte    `json:"sum,omitempty"`   // hash of content that need not be read again
+	Holds string    `json:"holds,omitempty"` // counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
+	// Unread is the reason why the file was not read completely, or "".
+	Unread string `json:"unread,omitempty"`
 }
 
 // UnreadFile is an attachment that was not read, or only in part.
@@ -74,9 +75,11 @@ func (s *Surroundings) Waiting() bool {
 }
 
 var (
-	extensionPattern    = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
-	downloadURLPattern  = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
-	rosterPattern       = regexp.MustCompile(`公示|名单|名册|明细`)
+	extensionPattern   = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	downloadURLPattern = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
+	// rosterPattern matches words for published lists of people: public notice, name list, register, details.
+	rosterPattern = regexp.MustCompile(`公示|名单|名册|明细`)
+	// downloadTextPattern matches link texts that suggest a file, such as attachment, download, list or form.
 	downloadTextPattern = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
 )
 
@@ -148,9 +151,12 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 			!strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		// OCR of every news photograph would cost too much
+		// An image counts as an attachment only if it may be a scanned list of people. OCR of every news photograph
+		// would cost too much.
 		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
 		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
+		// Guess only at a few same-host links of a linked page, and not at obvious pages or at links that the front
+		// page has too.
 		if guess &&
 			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) || frontLinks[target] ||
 				guesses == guessesMax) {
@@ -180,6 +186,7 @@ func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 	return isLink && mayBeFile(r) && (sameOwner || documentExtension(r) != "")
 }
 
+// removeAttachments removes the matching attachments, except those that leak data.
 func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
 	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool {
 		return a.Holds == "" && shouldRemove(a)
@@ -256,6 +263,7 @@ func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
 	updated, sum := *a, sha256.Sum256(answer.Body)
 	var err error
+	// A guess is confirmed as a file only by a successful response that is not a page.
 	updated.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
 	switch {
 	case updated.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
@@ -266,16 +274,19 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 		updated.Sum = nil
 		updated.Holds = ""
 		err = fmt.Errorf("the server answers with status %d", answer.Status)
+		// A temporary failure does not show that the leak is fixed.
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
 			updated.Holds = a.Holds
 		}
 	case answer.Status/100 != 2:
 		updated.Sum = nil
 		err = fetchError(answer.Err)
+	// The file is unchanged, so the earlier result stands.
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
 		updated.Holds, err = c.readFile(ctx, a.Name, answer)
 		updated.Sum, updated.Unread = sum[:], ""
+		// The read was incomplete: keep earlier findings, and read the file again next time.
 		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
 			updated.Sum = nil
 			updated.Holds = cmp.Or(updated.Holds, a.Holds)

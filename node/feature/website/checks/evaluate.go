@@ -27,6 +27,7 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	answer := c.Get(ctx)
 	view := c.Read(ctx, answer)
 	result := Evaluation{URL: webpage.Clip(answer.URL.String()), Title: view.Page.Title, Verdict: "clean"}
+	// A URL that serves a document is checked as an attachment. Otherwise, if a server answered, run the page checks.
 	if answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) && !textextract.IsMedia(answer.Body) {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, answer.URL))
@@ -49,6 +50,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 			result.Screenshot = rendered.Screenshot
 		}
 	}
+	// Keep up to ten signs (indications of a problem) of each kind, the most serious first. The first decides the
+	// verdict.
 	result.Signs = Mask(webpage.Gravest(view.Signs, 10))
 	switch {
 	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Sure:

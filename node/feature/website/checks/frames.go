@@ -11,7 +11,8 @@ import (
 const framesMax = 6
 
 // withFrames reads the pages of the same host that p shows in frames or redirects to, since a visitor sees them as part
-// of it. It returns p with their references and scripts added, and their sure signs.
+// of it. It returns p with their references and scripts added, and those of their signs (indications of a problem) that
+// have the weight webpage.Sure.
 func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *webpage.Page, signs []webpage.Sign) {
 	combined = new(*p)
 	combined.Refs = slices.Clone(p.Refs)
@@ -23,7 +24,7 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 		if !shown || r.URL.Host != p.URL.Host || seen[r.URL.RequestURI()] || !isSafeToFetch(r.URL) {
 			continue
 		}
-		attachmentRef := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // this text makes it count as an attachment
+		attachmentRef := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // the text means "attachment", and makes mayBeFile accept the link
 		if documentExtension(r) != "" {
 			combined.Refs = append(combined.Refs, attachmentRef)
 			continue

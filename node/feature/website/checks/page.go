@@ -23,7 +23,7 @@ type Checker struct {
 	Parsers *Parsers
 }
 
-// View is the result of one check.
+// View is the result of one check. Its Signs are the indications of a problem that were found.
 type View struct {
 	Signs      []webpage.Sign
 	Page       *webpage.Page    // never nil
@@ -118,7 +118,8 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to})
 			status = cmp.Or(step.Status, status)
 		case step.Inward && (step.Type != "image" || to.RawQuery != ""):
-			// editors paste images from their internal network
+			// A plain image from an internal address is not reported, because editors paste images from their internal
+			// network.
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd,
 				"the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
 		case !step.Framed && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):

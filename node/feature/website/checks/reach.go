@@ -68,10 +68,11 @@ type Resolution struct {
 
 // KnownAddresses describes the addresses at which a website is legitimate.
 type KnownAddresses struct {
-	Declared     []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
-	Page         *webpage.Outline `json:"-"` // used to recognise it at a new address
-	Known        []netip.Addr     `json:"known,omitempty"`
-	HadValidCert bool             `json:"proves,omitempty"`
+	Declared []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
+	Page     *webpage.Outline `json:"-"` // used to recognise it at a new address
+	Known    []netip.Addr     `json:"known,omitempty"`
+	// HadValidCert means that the website has presented a valid certificate before.
+	HadValidCert bool `json:"proves,omitempty"`
 }
 
 // Names resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
@@ -106,6 +107,8 @@ func (c Checker) Names(
 	return all, signs
 }
 
+// pointsToWebsite reports whether the addresses found belong to the website. If the owner has declared networks, all
+// must lie in them. Otherwise it fetches the page from the new addresses, and remembers them if they serve the website.
 func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known *KnownAddresses) bool {
 	const knownMax = 256
 	if len(known.Declared) > 0 {
@@ -122,10 +125,14 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	a := c.Get(ctx)
 	validCert := a.Certificate != nil && a.Certificate.Fault == "" && !c.Lexicon.Foreign(c.Client.Site, a.URL)
 	switch page := c.Read(ctx, a).Outline; {
+	// Accept the first addresses ever seen, and any server with a valid certificate.
 	case len(known.Known) == 0, validCert:
 	case a.Status == 0:
-		// next to a known address, it may be in an address family or network that this node cannot reach
+		// No answer is tolerated if a known address was found too, because the new one may be in an address family or
+		// network that this node cannot reach.
 		return len(c.Client.Addresses) < len(found)
+	// Reject a server that lacks the valid certificate seen before, serves no page, or differs in at least half of the
+	// text.
 	case known.HadValidCert, known.Page != nil && (page == nil || webpage.Compare(known.Page, page).Text >= 50):
 		return false
 	}

@@ -42,7 +42,7 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 		}},
 	} {
 		a := c.Client.Get(ctx, c.Client.Site, persona.header)
-		// firewalls recognize a fake crawler
+		// Skip an error from the same host, because firewalls recognize and block a fake crawler.
 		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host {
 			continue
 		}
@@ -50,13 +50,14 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 		if other.Leaks() {
 			other.Source = ""
 		}
-		// phones may have a page of their own
+		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
 		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" {
 			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
 				"there are links to other domains", "多出外链", strings.Join(more, " ")))
 		}
 		for _, s := range other.Signs {
 			if !shown[s.Mark()] {
+				// Content that is hidden from ordinary visitors is more suspicious.
 				s.Weight = min(s.Weight+1, webpage.Sure)
 				s.Why = s.Why + ", only for " + persona.who
 				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
@@ -86,7 +87,8 @@ func (c Checker) moreLinks(usual, other *webpage.Page) []string {
 	return webpage.Missing(hosts(other), hosts(usual))
 }
 
-// Banner is the fingerprint of a page's image as it was first seen.
+// Banner identifies the accepted version of one of a page's images, by its checksum and a coarse grid of its
+// brightness.
 type Banner struct {
 	Sum  uint32       `json:"sum"`
 	Grid webpage.Grid `json:"grid,omitempty"`
@@ -139,7 +141,8 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 		file := get(u)
 		stored := known.Banners[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
-			// Editors upload under a new name; intruders overwrite.
+			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
+			// than half of the picture differs.
 			if now := (Banner{sum, webpage.GridOf(file)}); stored.Grid.Differs(now.Grid) < 50 {
 				stored = now
 			} else {
@@ -185,6 +188,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.Bad, u.String()) || !isSafeToFetch(u) || textextract.IsDocumentName(u.Path)
 	})
+	// Links never followed have the index -1 and come first, and then the least recently followed.
 	slices.SortStableFunc(links, func(a, b *url.URL) int {
 		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
 	})
@@ -196,6 +200,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	known.Bad = nil
 	for _, u := range links {
+		// Move the link to the end of the bounded list.
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-maxRemembered):], func(k uint32) bool {
 			return k == key(u)
 		}), key(u))
