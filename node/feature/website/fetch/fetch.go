@@ -44,7 +44,8 @@ var (
 // Client makes requests for the monitoring of one website.
 type Client struct {
 	*Network
-	Site      *url.URL
+	Site *url.URL
+	// Inside means that the website is registered as internal, so that it may have a private address.
 	Inside    bool
 	Addresses []netip.Addr // addresses of the website's name; empty: use DNS
 
@@ -186,7 +187,8 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	}
 	defer startTimer(&a.Phases.TLS)()
 	config := &tls.Config{
-		ServerName:         host,
+		ServerName: host,
+		// The certificate is verified separately below, so that the page is read even if it is invalid.
 		InsecureSkipVerify: true,
 		MinVersion:         tls.VersionTLS10,
 		MaxVersion:         r.MaxTLS,
