@@ -84,33 +84,33 @@ type scan struct {
 // Run scans the client's website, with a pause before each request. It aborts if the server fails to answer or signals
 // overload.
 func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
-	c := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
+	sc := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
 	home := client.Get(ctx, client.Site, nil)
-	c.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures))
-	if c.err == nil && home.URL.Hostname() != client.Site.Hostname() {
-		c.err = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
+	sc.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures))
+	if sc.err == nil && home.URL.Hostname() != client.Site.Hostname() {
+		sc.err = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
 	}
-	if c.err != nil {
-		return Result{At: c.At, Requests: 1, Error: webpage.Clip(c.err.Error())}, vuln.Survey{}
+	if sc.err != nil {
+		return Result{At: sc.At, Requests: 1, Error: webpage.Clip(sc.err.Error())}, vuln.Survey{}
 	}
-	c.checkProtections(ctx, home)
+	sc.checkProtections(ctx, home)
 	for _, e := range append(exposures, extra...) {
-		a := c.request(ctx, fetch.Request{
+		a := sc.request(ctx, fetch.Request{
 			URL:    home.URL.ResolveReference(&url.URL{Path: e.Path}),
 			Header: http.Header{"Range": {"bytes=0-16383"}},
 		})
 		// Check has validated the pattern
 		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 {
-			c.Vulnerabilities = append(c.Vulnerabilities, e.Vulnerability)
+			sc.Vulnerabilities = append(sc.Vulnerabilities, e.Vulnerability)
 		}
 	}
-	c.checkParameters(ctx, home)
-	if c.err != nil {
-		c.Error = webpage.Clip(c.err.Error())
+	sc.checkParameters(ctx, home)
+	if sc.err != nil {
+		sc.Error = webpage.Clip(sc.err.Error())
 	}
-	slices.SortStableFunc(c.Vulnerabilities, func(a, b Vulnerability) int { return int(b.Grade() - a.Grade()) })
-	return c.Result, c.survey(home)
+	slices.SortStableFunc(sc.Vulnerabilities, func(a, b Vulnerability) int { return int(b.Grade() - a.Grade()) })
+	return sc.Result, sc.survey(home)
 }
 
 func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
@@ -131,9 +131,9 @@ func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	return a
 }
 
-func (sc *scan) addIf(found bool, w Vulnerability) {
+func (sc *scan) addIf(found bool, v Vulnerability) {
 	if found {
-		sc.Vulnerabilities = append(sc.Vulnerabilities, w)
+		sc.Vulnerabilities = append(sc.Vulnerabilities, v)
 	}
 }
 
@@ -215,26 +215,26 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	if sc.err == nil {
 		s.Covered = []vuln.Host{host}
 	}
-	for _, w := range sc.Vulnerabilities {
+	for _, v := range sc.Vulnerabilities {
 		s.Findings = append(s.Findings, vuln.Finding{
 			Tool:     s.Source,
-			Check:    w.ID,
-			Title:    w.Title,
-			TitleZH:  w.TitleZH,
-			Severity: w.Grade(),
+			Check:    v.ID,
+			Title:    v.Title,
+			TitleZH:  v.TitleZH,
+			Severity: v.Grade(),
 			Status:   vuln.Open,
 			Host:     host,
 			Port:     port,
 			Protocol: "tcp",
 			Service:  home.URL.Scheme,
-			Path:     w.Path,
-			URLs:     []string{home.URL.Scheme + "://" + home.URL.Host + w.Path},
+			Path:     v.Path,
+			URLs:     []string{home.URL.Scheme + "://" + home.URL.Host + v.Path},
 			Seen:     sc.At,
 		})
 	}
-	named := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"),
+	banners := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"),
 		generator.Find(home.Body))
-	for _, m := range product.FindAllStringSubmatch(named, 8) {
+	for _, m := range product.FindAllStringSubmatch(banners, 8) {
 		s.Products = append(s.Products, vuln.Product{
 			Host:     host,
 			Port:     port,
