@@ -113,6 +113,8 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	return sc.Result, sc.survey(home)
 }
 
+// request sends one request after the pause. Once the scan has been aborted, it sends nothing and returns an empty
+// answer.
 func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	if sc.err != nil {
 		return &fetch.Answer{}
@@ -205,6 +207,7 @@ var (
 	product   = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
 )
 
+// survey converts the result for vulnerability management, with the software versions that the home page discloses.
 func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	host := vuln.Host{Address: home.Address.Addr().String()}
 	port := home.Address.Port()
