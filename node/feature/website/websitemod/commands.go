@@ -143,7 +143,7 @@ func websiteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			b, err := Websites(ctx, c, website.Filter{
+			overview, err := Websites(ctx, c, website.Filter{
 				Scope: *scope,
 				Only:  *only,
 				Limit: *limit,
@@ -152,8 +152,8 @@ func websiteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			defer f.Notef("%d of %d websites\n", len(b.Rows), b.All)
-			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
+			defer f.Notef("%d of %d websites\n", len(overview.Rows), overview.All)
+			return command.PrintAll(f, overview.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
 				func(r website.Row) []any {
 					var problems []string
 					for _, kind := range r.Problems {
@@ -209,12 +209,12 @@ func websiteShowCommand() command.Command {
 	}
 }
 
-func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
+func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	add := func(name, format string, args ...any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
-	add("from", "%s: %s", v.Site, command.Word(v.Reach))
-	s := v.Sighting
+	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
+	s := probe.Sighting
 	if s == nil {
 		return lines
 	}
@@ -244,15 +244,15 @@ func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
 	}
 	for _, episode := range s.Episodes {
 		if episode.Evidence != "" {
-			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind),
+			add("evidence", "%s %s (%s, %s)", probe.Site, episode.Evidence, command.Word(episode.Kind),
 				command.FormatTime(episode.Since))
 		}
 	}
 	for _, c := range s.Checkups {
 		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
 			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
-		for _, w := range c.Vulnerabilities {
-			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
+		for _, vuln := range c.Vulnerabilities {
+			add("  "+e.T(vuln.Grade().String()), "%s %s", vuln.Title, vuln.Path)
 		}
 	}
 	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.FormatTime(s.NextCheckup)))
@@ -328,24 +328,24 @@ func websiteEvaluateCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("opening %s …", f.Args[0])
-			j, err := EvaluateURL(ctx, c, f.Args[0])
+			result, err := EvaluateURL(ctx, c, f.Args[0])
 			progress.Done()
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, j)
+				return command.PrintJSON(e.Stdout, result)
 			}
-			if j.Partial != "" {
-				f.Notef("analysed in part: %q\n", e.Message(j.Partial))
+			if result.Partial != "" {
+				f.Notef("analysed in part: %q\n", e.Message(result.Partial))
 			}
 			if err := command.PrintPairs(e.Stdout,
-				append([]any{"verdict", command.Word(j.Verdict), "url", j.URL},
-					signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
+				append([]any{"verdict", command.Word(result.Verdict), "url", result.URL},
+					signLines(e, result.Signs)...)...); err != nil || len(result.Trace) == 0 {
 				return err
 			}
 			fmt.Fprintln(e.Stdout)
-			return command.PrintAll(f, j.Trace, []string{"request", "status", "bytes", "url…"},
+			return command.PrintAll(f, result.Trace, []string{"request", "status", "bytes", "url…"},
 				func(s browser.Step) []any {
 					return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
 				})

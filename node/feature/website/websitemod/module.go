@@ -40,7 +40,7 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module, 
+	tree *tree.Tree, policy *policymod.Module, enrich *enrichmod.Module,
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
@@ -115,8 +115,8 @@ func (m *Module) monitoredURLs(below bool) (list []string) {
 }
 
 func (m *Module) subtreeSites() (list []identity.Site, err error) {
-	sum, err := m.tree.Subtree()
-	for _, s := range sum.GetSites() {
+	subtree, err := m.tree.Subtree()
+	for _, s := range subtree.GetSites() {
 		list = append(list, identity.Site(s.GetSite()))
 	}
 	return list, err

@@ -36,18 +36,18 @@ type URLQuery struct {
 // handleWithWatcher registers a route whose handler receives the watcher. It converts the handler's errors to API
 // errors.
 func handleWithWatcher[I, O any](
-	s *api.Router,
+	router *api.Router,
 	watcher *website.Watcher,
 	o api.Operation,
 	f func(context.Context, *website.Watcher, *I) (O, error),
 ) {
-	api.Handle(s, "websites", o, func(ctx context.Context, in *I) (O, error) {
+	api.Handle(router, "websites", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, watcher, in)
 		return out, api.StoreProblem(err)
 	})
 }
 
-func websiteRoutes(s *api.Router, watcher *website.Watcher) {
+func websiteRoutes(router *api.Router, watcher *website.Watcher) {
 	type websiteInput struct {
 		ID    string `path:"id" maxLength:"64"`
 		Owner string `query:"owner" maxLength:"12" doc:"the site that has entered it, where several use the ID"`
@@ -60,7 +60,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		Site string `path:"site" maxLength:"12"`
 		ID   string `path:"id" maxLength:"64"`
 	}
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "GET",
 		Path:    RouteWebsites,
 		ID:      "websites",
@@ -70,7 +70,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(_ context.Context, w *website.Watcher, in *website.Filter) (website.Overview, error) {
 			return w.Overview(*in), nil
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "GET",
 		Path:    RouteWebsite,
 		ID:      "website",
@@ -80,7 +80,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(_ context.Context, w *website.Watcher, in *websiteInput) (website.Row, error) {
 			return w.Website(website.Key{Owner: identity.Site(in.Owner), ID: in.ID})
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "GET",
 		Path:    RouteWebsiteEvidence,
 		ID:      "website-evidence",
@@ -90,7 +90,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(_ context.Context, w *website.Watcher, in *evidenceInput) (website.Evidence, error) {
 			return w.Evidence(identity.Site(in.Site), in.ID)
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "POST",
 		Path:    RouteWebsites,
 		ID:      "save-websites",
@@ -100,7 +100,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(ctx context.Context, w *website.Watcher, in *api.Body[WebsiteList]) (struct{}, error) {
 			return struct{}{}, w.Save(ctx, in.Body.Websites)
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteWebsite,
 		ID:      "remove-website",
@@ -110,7 +110,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Remove(ctx, in.ID)
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "POST",
 		Path:    RouteWebsite + "/check",
 		ID:      "check-website",
@@ -120,7 +120,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Recheck(ctx, in.ID)
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:  "POST",
 		Path:    RouteWebsite + "/accept",
 		ID:      "accept-website",
@@ -130,7 +130,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		func(ctx context.Context, w *website.Watcher, in *acceptInput) (struct{}, error) {
 			return struct{}{}, w.Accept(ctx, in.ID, in.Body.Findings)
 		})
-	handleWithWatcher(s, watcher, api.Operation{
+	handleWithWatcher(router, watcher, api.Operation{
 		Method:      "POST",
 		Path:        RouteEvaluateURL,
 		ID:          "judge-url",
