@@ -209,11 +209,15 @@ func websiteShowCommand() command.Command {
 	}
 }
 
+// probeSiteLines returns name-value pairs for one probe site (a site that checks the website). Its Sighting is its
+// latest observation, and Checkups are its vulnerability scans.
 func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	add := func(name, format string, args ...any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
+	// The Sighting is the latest observation of this probe site, one of the sites that check the website. Its Checkups
+	// are vulnerability scans.
 	s := probe.Sighting
 	if s == nil {
 		return lines

@@ -105,6 +105,8 @@ func commands() []command.Command {
 		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 
+// monitoredURLs returns the URLs of the monitored websites that sites below this one own if below is set, and of all
+// the others if it is not.
 func (m *Module) monitoredURLs(below bool) (list []string) {
 	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
 		if below == m.Lineage.Above(m.Site, site.Owner) {

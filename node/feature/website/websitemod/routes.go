@@ -49,7 +49,8 @@ func handleWithWatcher[I, O any](
 
 func websiteRoutes(router *api.Router, watcher *website.Watcher) {
 	type websiteInput struct {
-		ID    string `path:"id" maxLength:"64"`
+		ID string `path:"id" maxLength:"64"`
+		// Owner is the site that added the website. It is needed only if several sites use the same ID.
 		Owner string `query:"owner" maxLength:"12" doc:"the site that has entered it, where several use the ID"`
 	}
 	type acceptInput struct {
