@@ -107,6 +107,7 @@ func (g *Guard) deadlineTime(now reading) time.Time {
 	return now.Time
 }
 
+// deletionTime returns the time by which data ages: deadlineTime, or the parent's time if this clock is ahead of it.
 func (g *Guard) deletionTime(now reading) time.Time {
 	latest := g.deadlineTime(now)
 	if !g.isAheadOfParent(now) {
