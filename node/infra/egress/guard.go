@@ -73,19 +73,19 @@ func Classify(a netip.Addr) Class {
 // embeddedIPv4 returns the IPv4 addresses to which a packet for a Transition address may be forwarded.
 func embeddedIPv4(a netip.Addr) []netip.Addr {
 	b := a.As16()
-	at := func(i, j, k, l int) netip.Addr { return netip.AddrFrom4([4]byte{b[i], b[j], b[k], b[l]}) }
+	fromBytes := func(i, j, k, l int) netip.Addr { return netip.AddrFrom4([4]byte{b[i], b[j], b[k], b[l]}) }
 	switch {
 	case is6to4(a):
-		return []netip.Addr{at(2, 3, 4, 5)}
+		return []netip.Addr{fromBytes(2, 3, 4, 5)}
 	case isTeredo(a): // the server, and the client with its bits inverted
-		return []netip.Addr{at(4, 5, 6, 7), netip.AddrFrom4([4]byte{^b[12], ^b[13], ^b[14], ^b[15]})}
+		return []netip.Addr{fromBytes(4, 5, 6, 7), netip.AddrFrom4([4]byte{^b[12], ^b[13], ^b[14], ^b[15]})}
 	case isLocalNAT64(a):
 		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
 		// translator would forward.
-		candidates := []netip.Addr{at(12, 13, 14, 15), at(9, 10, 11, 12), at(7, 9, 10, 11), at(6, 7, 9, 10)}
+		candidates := []netip.Addr{fromBytes(12, 13, 14, 15), fromBytes(9, 10, 11, 12), fromBytes(7, 9, 10, 11), fromBytes(6, 7, 9, 10)}
 		return slices.DeleteFunc(candidates, func(v4 netip.Addr) bool { return isZeroNet(v4) || v4.IsMulticast() })
 	}
-	return []netip.Addr{at(12, 13, 14, 15)}
+	return []netip.Addr{fromBytes(12, 13, 14, 15)}
 }
 
 func isMachine(a netip.Addr) bool {
