@@ -232,6 +232,7 @@ func (p *parquetRows) row(cells []string) error {
 	row := make(parquet.Row, len(cells))
 	for i, s := range cells {
 		at := p.leaves[i]
+		// Level takes the repetition level, the definition level (0 for null, 1 for a value) and the column.
 		if s == "" {
 			row[at] = parquet.NullValue().Level(0, 0, at)
 		} else {
