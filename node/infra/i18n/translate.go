@@ -40,11 +40,11 @@ func (in *index) translate(text string, depth int) string {
 // findSplit returns the offset at which text splits into two messages. t is the template that matches the whole text,
 // or nil.
 func (in *index) findSplit(text string, t *template, params []string) (at int, ok bool) {
-	all := splitPoints(text)
+	points := splitPoints(text)
 	if t != nil && !t.spansMessages(params) {
 		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same
 		// template.
-		for _, at := range all {
+		for _, at := range points {
 			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
 				if first, _ := in.match("", text[:at]); first == t {
 					return at, true
@@ -53,16 +53,16 @@ func (in *index) findSplit(text string, t *template, params []string) (at int, o
 		}
 		return 0, false
 	}
-	for _, at := range slices.Backward(all) { // a known message may have colons of its own
+	for _, at := range slices.Backward(points) { // a known message may have colons of its own
 		_, exact := in.exact[key{id: text[:at]}]
 		if first, params := in.match("", text[:at]); exact || first != nil && !first.spansMessages(params) {
 			return at, true
 		}
 	}
-	if len(all) == 0 {
+	if len(points) == 0 {
 		return 0, false
 	}
-	return all[0], true
+	return points[0], true
 }
 
 // isInLastParam reports whether the semicolon at the start of tail belongs to the fixed text of a known message that is
