@@ -87,6 +87,7 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			fixed[len(fixed)-1] += "%"
 			continue
 		}
+		// The verb has an explicit argument index, as in %[2]s.
 		if m[2] >= 0 {
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
 			next = max(0, n-1)

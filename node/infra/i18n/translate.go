@@ -17,7 +17,7 @@ func (in *index) translate(text string, depth int) string {
 		return text
 	}
 	t, params := in.match("", text)
-	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) { // errors.Join
+	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) { // errors.Join separates messages with newlines
 		lines := strings.Split(text, "\n")
 		for i, line := range lines {
 			lines[i] = in.translate(line, depth+1)
@@ -89,6 +89,7 @@ func (in *index) translateJoined(text string, at, depth int) string {
 	switch text[at] {
 	case ':':
 		separator = "："
+	// The split is at " (", so drop the closing bracket from the tail.
 	case ' ':
 		tail = tail[:len(tail)-1]
 		separator = "（"
@@ -96,7 +97,8 @@ func (in *index) translateJoined(text string, at, depth int) string {
 	}
 	first := head
 	rest := in.translate(tail, depth)
-	// any other single word before a colon names a file, a key or a user
+	// A single word before a colon is left untranslated, because it names a file, a key or a user. The exception is
+	// "invalid".
 	if separator != "：" || strings.Contains(head, " ") || head == "invalid" {
 		first = in.translate(head, depth)
 	}
