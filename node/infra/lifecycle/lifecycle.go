@@ -65,7 +65,7 @@ func New(log *slog.Logger) *Runner {
 // Add registers services for StartAll.
 func (r *Runner) Add(services ...Service) {
 	r.added = append(r.added, services...)
-	slices.SortStableFunc(r.added, func(a, b Service) int { return cmp.Compare(a.Order, b.Order) })
+	slices.SortStableFunc(r.added, func(svc, b Service) int { return cmp.Compare(svc.Order, b.Order) })
 }
 
 // Added lists the services that StartAll would start, in that order.
@@ -86,10 +86,10 @@ func (r *Runner) StartAll() {
 // Start runs a service in a goroutine that Stop waits for.
 func (r *Runner) Start(s Service) {
 	ctx, cancel := context.WithCancel(context.Background())
-	a := &runningService{Service: s, cancel: cancel, done: make(chan error, 1)}
-	r.started = append(r.started, a)
+	svc := &runningService{Service: s, cancel: cancel, done: make(chan error, 1)}
+	r.started = append(r.started, svc)
 	if s.Run == nil {
-		a.done <- nil
+		svc.done <- nil
 		return
 	}
 	go func() {
@@ -108,7 +108,7 @@ func (r *Runner) Start(s Service) {
 			default:
 			}
 		}
-		a.done <- err
+		svc.done <- err
 	}()
 }
 
@@ -153,12 +153,12 @@ func (r *Runner) Restarts() map[string]Restart {
 // nothing.
 func (r *Runner) Stop() error {
 	var errs []error
-	for _, a := range slices.Backward(r.started) {
+	for _, svc := range slices.Backward(r.started) {
 		began := time.Now()
-		if err := a.stop(); err != nil {
-			errs = append(errs, fmt.Errorf("stop %s: %w", a.Name, err))
+		if err := svc.stop(); err != nil {
+			errs = append(errs, fmt.Errorf("stop %s: %w", svc.Name, err))
 		}
-		r.log.Debug("stopped", "part", a.Name, "because", a.Why, "took", time.Since(began).Round(time.Millisecond))
+		r.log.Debug("stopped", "part", svc.Name, "because", svc.Why, "took", time.Since(began).Round(time.Millisecond))
 	}
 	if errors.Is(errors.Join(errs...), errStopTimeout) {
 		r.closers = nil // leave resources such as the data directory's lock to be freed at process exit
