@@ -29,8 +29,8 @@ type Service struct {
 	Close   func() error                    // frees the resources of Run, even if the node fails to start; optional
 }
 
-// Runner holds the services of one node. Keep, Catch and Restarts are safe for concurrent use; the other methods must
-// be called from one goroutine.
+// Runner holds the services of one node. Supervise, Catch and Restarts are safe for concurrent use; the other methods
+// must be called from one goroutine.
 type Runner struct {
 	// Failed receives the error of the first service that ended without being stopped.
 	Failed chan error
@@ -112,8 +112,7 @@ func (r *Runner) Start(s Service) {
 	}()
 }
 
-// Supervise supervises run: it calls run, and calls it again after a pause whenever it panics. It returns when run ends
-// in any other way.
+// Supervise calls run, and calls it again after a pause whenever it panics. It returns when run ends in any other way.
 func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Context) error) error {
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
@@ -163,6 +162,7 @@ func (r *Runner) Stop() error {
 	if errors.Is(errors.Join(errs...), errStopTimeout) {
 		r.closers = nil // leave resources such as the data directory's lock to be freed at process exit
 	}
+	// Services that were added but never started still hold resources.
 	for _, s := range slices.Backward(r.added) {
 		if s.Close != nil {
 			errs = append(errs, s.Close())
