@@ -19,7 +19,8 @@ type Text struct{ EN, ZH string }
 
 // Limit describes one limit.
 type Limit struct {
-	Key        string // in the configuration; "" for a constant
+	Key string // in the configuration; "" for a constant
+	// What describes the limited resource, and Lost describes the effect of exceeding the limit.
 	What, Lost Text
 	Metric     string   // "" if there is none
 	Files      []string // the files and folders of the data directory that it bounds
@@ -55,6 +56,7 @@ func (l Limit) DefaultFor(m Machine) int64 {
 	switch {
 	case l.Constant:
 	case l.VolumeDivisor > 0 && m.Volume > 0:
+		// The share of the volume is rounded down to whole MiB.
 		return min(max(m.Volume/l.VolumeDivisor>>20<<20, l.Value/VolumeFloorDivisor), l.Value)
 	case l.VolumeDivisor == 0 && m.Memory > 0:
 		gib := (m.Memory + 1<<30 - 1) >> 30 // round up, because the kernel reports slightly less than is installed
