@@ -33,6 +33,7 @@ func Write(w io.Writer, language, folder string, parts []File) error {
 	)
 	types := `<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="png" ContentType="image/png"/>`
 	var related string
+	// Each file is a path in the archive and its content.
 	var files [][2]string
 	for i, p := range parts {
 		if p.Kind != "image" {
