@@ -101,17 +101,17 @@ func (p *pdfRenderer) rule(colour uint32, weight float64) {
 func (p *pdfRenderer) grid(g *grid) {
 	const maxUnsplitLines = 8 // a row with more lines may be split across pages
 	leading := g.style(0, false).leading
-	fitting := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
+	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
 	for _, row := range g.rows {
 		cells, count := g.wrap(row, false)
 		for from := 0; from < count; {
-			if fitting() < min(count-from, maxUnsplitLines) {
+			if linesThatFit() < min(count-from, maxUnsplitLines) {
 				p.tableFooter(g)
 				p.newPage()
 				p.tableHeader(g)
 			}
-			to := min(count, from+max(fitting(), 1))
+			to := min(count, from+max(linesThatFit(), 1))
 			p.row(g, cells, from, to, false)
 			from = to
 		}
@@ -169,14 +169,14 @@ func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
 const chartHeight = 72
 
 func (p *pdfRenderer) chart(c *Chart) {
-	note := style{size: 9, leading: 16, hei: true}
-	p.ensureSpace(chartHeight + 2*note.leading + textLine)
+	labelStyle := style{size: 9, leading: 16, hei: true}
+	p.ensureSpace(chartHeight + 2*labelStyle.leading + textLine)
 	peak, top := c.peak()
 	step := areaWidth / float64(len(c.Bars))
-	ground := p.y + note.leading + chartHeight
+	baseline := p.y + labelStyle.leading + chartHeight
 	label := func(text string, bar int, y float64) {
-		width := note.width(text)
-		p.line(text, max(0, min((float64(bar)+0.5)*step-width/2, areaWidth-width)), y, width, note)
+		width := labelStyle.width(text)
+		p.line(text, max(0, min((float64(bar)+0.5)*step-width/2, areaWidth-width)), y, width, labelStyle)
 	}
 	for i, b := range c.Bars {
 		height := chartHeight * float64(max(b.Value, 0)) / top
@@ -188,11 +188,11 @@ func (p *pdfRenderer) chart(c *Chart) {
 			colour = red
 			label(b.String(), i, p.y)
 		}
-		p.box((float64(i)+0.125)*step, ground-height, 0.75*step, height, colour)
+		p.box((float64(i)+0.125)*step, baseline-height, 0.75*step, height, colour)
 	}
-	p.box(0, ground, areaWidth, 0.5, 0)
+	p.box(0, baseline, areaWidth, 0.5, 0)
 	for _, i := range c.ticks() {
-		label(sanitize(c.Bars[i].Label), i, ground)
+		label(sanitize(c.Bars[i].Label), i, baseline)
 	}
-	p.y = ground + note.leading
+	p.y = baseline + labelStyle.leading
 }

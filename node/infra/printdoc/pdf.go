@@ -53,12 +53,12 @@ func writePDF(d *Document) ([]byte, error) {
 	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hex16([]rune(sanitize(d.title()))...))
 
 	out := []byte("%PDF-1.7\n%\xe7\x83\xbd\xe7\x87\xa7\n")
-	index := fmt.Appendf(nil, "xref\n0 %d\n0000000000 65535 f \n", len(f.objects)+1)
+	xref := fmt.Appendf(nil, "xref\n0 %d\n0000000000 65535 f \n", len(f.objects)+1)
 	for i, object := range f.objects {
-		index = fmt.Appendf(index, "%010d 00000 n \n", len(out))
+		xref = fmt.Appendf(xref, "%010d 00000 n \n", len(out))
 		out = fmt.Appendf(out, "%d 0 obj\n%s\nendobj\n", i+1, object)
 	}
-	return fmt.Appendf(out, "%strailer\n<</Size %d/Root %s/Info %s>>\nstartxref\n%d\n%%%%EOF\n", index,
+	return fmt.Appendf(out, "%strailer\n<</Size %d/Root %s/Info %s>>\nstartxref\n%d\n%%%%EOF\n", xref,
 		len(f.objects)+1, root, info, len(out)), f.err
 }
 
