@@ -33,7 +33,7 @@ type Document struct {
 	Issuer   string  `json:"issuer,omitempty"`
 	Date     string  `json:"date,omitempty"`
 	Title    string  `json:"title"`
-	Drill    bool    `json:"drill,omitempty"` // prints 【演练】 before the title and on every page
+	Drill    bool    `json:"drill,omitempty"` // prints 【演练】 ("drill") before the title and on every page
 	Blocks   []Block `json:"blocks,omitempty"`
 
 	// The following fields change when the document is signed, so Digest does not cover them.
@@ -133,12 +133,13 @@ const (
 // style is the formatting of a paragraph. Lengths are in points.
 type style struct {
 	size, leading float64
-	hei, bold     bool
-	align         align
-	indent        float64 // of the first line
-	spaceBefore   float64
-	colour        uint32 // 0xRRGGBB
-	keepWithNext  bool   // stay on the same page as the next paragraph
+	// hei selects the sans-serif Hei typeface (黑体) that is used for headings.
+	hei, bold    bool
+	align        align
+	indent       float64 // of the first line
+	spaceBefore  float64
+	colour       uint32 // 0xRRGGBB
+	keepWithNext bool   // stay on the same page as the next paragraph
 }
 
 type align uint8
@@ -159,7 +160,7 @@ const (
 	areaTop    = 37 * mm
 	areaWidth  = 156 * mm
 	areaHeight = 225 * mm
-	textSize   = 15.75           // 三号, at 28 characters a line
+	textSize   = 15.75           // the Chinese type size 3 (三号), at 28 characters a line
 	textLine   = areaHeight / 22 // 22 lines a page
 
 	red  = 0xD0021B
@@ -193,6 +194,7 @@ func (d *Document) render(out renderer) {
 	title := style{size: 22, leading: 34, bold: true, align: centre}
 	write(d.Marking, style{size: textSize, leading: textLine, hei: true})
 	if d.Masthead != "" {
+		// Use the largest whole size, from 22 to 44 points, at which the masthead fits on one line.
 		size := min(44, float64(int(areaWidth/widthInEms(d.Masthead))))
 		write(d.Masthead, style{
 			size:        max(size, 22),

@@ -22,6 +22,7 @@ type docxRenderer struct {
 	err    error
 }
 
+// twips converts points to twentieths of a point, the length unit of WordprocessingML.
 func twips(points float64) int { return int(math.Round(points * 20)) }
 
 func wordPart(name, kind, element, content string) ooxml.File {
@@ -50,6 +51,7 @@ func writeDOCX(d *Document) ([]byte, error) {
 	if d.Draft {
 		marks += draftMark
 	}
+	// Odd and even pages have their own header and footer, so that the page number is at the outer edge.
 	for i, outside := range []align{right, left} {
 		s := style{size: 14, leading: 18, align: outside}
 		number := s.runXML("　— ") + `<w:fldSimple w:instr="PAGE">` + s.runXML("1") + "</w:fldSimple>" + s.runXML(" —　")
@@ -62,6 +64,8 @@ func writeDOCX(d *Document) ([]byte, error) {
 	return out.Bytes(), err
 }
 
+// runXML returns a run of text in this style. The faces are FangSong for body text, Hei for headings and Song for bold
+// text. Font sizes are in half points.
 func (s style) runXML(text string) string {
 	face := "仿宋"
 	if s.hei {
@@ -86,6 +90,7 @@ func (r *docxRenderer) paragraph(text string, s style) {
 	r.body.WriteString(s.paragraphXML(s.runXML(text)))
 }
 
+// borders returns the border elements for the given sides. weight is in points; the format counts eighths of a point.
 func borders(colour uint32, weight float64, sides ...string) (out string) {
 	for _, side := range sides {
 		out += fmt.Sprintf(`<w:%s w:val="single" w:sz="%.0f" w:color="%06X"/>`, side, 8*weight, colour)
@@ -165,6 +170,7 @@ func (r *docxRenderer) chart(c *Chart) {
 	r.grid(spreadGrid([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
 }
 
+// image draws the bars at three pixels per point, above a baseline of two pixels.
 func (c *Chart) image() image.Image {
 	const width, height = 1326, 3 * chartHeight
 	rgba := func(c uint32) color.Color {
@@ -181,6 +187,7 @@ func (c *Chart) image() image.Image {
 		if i == peak {
 			colour = red
 		}
+		// A bar fills the middle six eighths of its slot.
 		fill(image.Rect((8*i+1)*width/eighths, height-int(height*float64(max(b.Value, 0))/top), (8*i+7)*width/eighths,
 			height),
 			colour)

@@ -22,6 +22,7 @@ func (g *grid) style(column int, head bool) style {
 	return style{size: g.size, leading: g.size * 1.4, align: g.aligns[column], hei: head}
 }
 
+// spreadGrid returns one line whose parts are spread from the left edge to the right.
 func spreadGrid(parts []string, size float64) *grid {
 	g := &grid{
 		rows:   [][]string{sanitizedCells(parts, len(parts))},
@@ -51,6 +52,7 @@ func (t *Table) grid() *grid {
 		row = sanitizedCells(row, n)
 		g.rows = append(g.rows, row)
 		for i, cell := range row {
+			// A column stays right-aligned only if all its cells are numeric.
 			if strings.Trim(cell, "0123456789,.%") != "" {
 				g.aligns[i] = left
 			}
@@ -80,6 +82,8 @@ func (g *grid) fitColumns() bool {
 			g.widths[i] = max(g.widths[i], widthInEms(cell)*g.size+2*padding+1)
 		}
 	}
+	// Serve the narrowest columns first. Once a column needs more than an equal share of the rest, it and all wider
+	// ones get that share.
 	remaining := areaWidth
 	for i, need := range slices.Sorted(slices.Values(g.widths)) {
 		if share := remaining / float64(len(g.widths)-i); need > share {

@@ -14,6 +14,7 @@ type pdfRenderer struct {
 	fonts   fontSet
 }
 
+// draw appends PDF operators to the current page. PDF's y axis points up, so callers negate y.
 func (p *pdfRenderer) draw(format string, args ...any) {
 	fmt.Fprintf(p.content[len(p.content)-1], format+"\n", args...)
 }
@@ -22,8 +23,10 @@ func (p *pdfRenderer) draw(format string, args ...any) {
 func (p *pdfRenderer) newPage() {
 	p.content = append(p.content, new(bytes.Buffer))
 	p.y = 0
+	// Move the origin to the top left corner of the type area.
 	p.draw("1 0 0 1 %.2f %.2f cm", areaLeft, pageHeight-areaTop)
 	if p.doc.Draft {
+		// Rotate the watermark. Q restores the coordinates.
 		p.draw("q .8 .6 -.6 .8 60 -350 cm")
 		p.line(draftMark, 0, 0, 0, style{size: 150, leading: 150, hei: true, colour: 0xEDEDED})
 		p.draw("Q")
@@ -31,6 +34,7 @@ func (p *pdfRenderer) newPage() {
 	if p.doc.Drill {
 		p.line(drillMark, 0, -40, areaWidth, style{size: 14, leading: 14, hei: true, align: right, colour: red})
 	}
+	// The page number is below the type area, at the right on odd pages and at the left on even ones.
 	number := style{size: 14, leading: 14}
 	if len(p.content)%2 == 1 {
 		number.align = right
@@ -69,6 +73,7 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 			tracking = spare / float64(max(utf8.RuneCountInString(text)-1, 1))
 		}
 	}
+	// Bold is simulated by also stroking the outline of the glyphs (text rendering mode 2).
 	weight := "0 Tr"
 	if s.bold {
 		weight = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))

@@ -26,6 +26,7 @@ func (f *pdfFile) add(format string, args ...any) string {
 	return fmt.Sprintf("%d 0 R", len(f.objects))
 }
 
+// stream adds a compressed stream object and returns a reference to it. keys holds further entries of its dictionary.
 func (f *pdfFile) stream(keys string, content []byte) string {
 	var packed bytes.Buffer
 	f.compressor.Reset(&packed)
@@ -62,6 +63,7 @@ func writePDF(d *Document) ([]byte, error) {
 		len(f.objects)+1, root, info, len(out)), f.err
 }
 
+// hex16 returns text as UTF-16 in hexadecimal.
 func hex16(text ...rune) (out []byte) {
 	for _, unit := range utf16.Encode(text) {
 		out = fmt.Appendf(out, "%04X", unit)
@@ -78,6 +80,7 @@ type subset struct {
 	codes map[rune]int // 1-based index into used
 }
 
+// code returns the hexadecimal character code of r in this font, and adds r to the subset if it is new.
 func (s *subset) code(r rune) []byte {
 	if s.face == nil {
 		return hex16(r)
@@ -115,6 +118,7 @@ func (fs *fontSet) embed(f *pdfFile) (entries string) {
 	return entries
 }
 
+// embed adds the font to a file and returns a reference to it.
 func (s *subset) embed(f *pdfFile) string {
 	const descriptor = "<</Type/FontDescriptor/Flags 6/FontBBox[-200 -300 1200 1000]/ItalicAngle 0/Ascent 880/Descent -120/CapHeight 730/StemV 80"
 	if s.face == nil {
