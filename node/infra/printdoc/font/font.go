@@ -70,12 +70,12 @@ func unpack(name, packed string) *Face {
 		f.tables[string(entry[:4])] = file[u32(entry, 8):][:u32(entry, 12)]
 	}
 	f.em = float64(u16(f.tables["head"], headEm))
-	cmap, loca, metrics := f.tables["cmap"], f.tables["loca"], u16(f.tables["hhea"], hheaMetrics)
+	cmap, loca, numMetrics := f.tables["cmap"], f.tables["loca"], u16(f.tables["hhea"], hheaMetrics)
 	for group := range slices.Chunk(cmap[u32(cmap, 8)+16:], 12) {
-		for r, n := u32(group, 0), u32(group, 8); r <= u32(group, 4); r, n = r+1, n+1 {
+		for r, glyphID := u32(group, 0), u32(group, 8); r <= u32(group, 4); r, glyphID = r+1, glyphID+1 {
 			g := glyph{
-				advance: uint16(u16(f.tables["hmtx"], 4*min(n, metrics-1))),
-				outline: f.tables["glyf"][u32(loca, 4*n):u32(loca, 4*n+4)],
+				advance: uint16(u16(f.tables["hmtx"], 4*min(glyphID, numMetrics-1))),
+				outline: f.tables["glyf"][u32(loca, 4*glyphID):u32(loca, 4*glyphID+4)],
 			}
 			if len(g.outline) > 0 {
 				g.bearing = uint16(u16(g.outline, 2)) // its leftmost point
