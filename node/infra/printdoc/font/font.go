@@ -60,17 +60,21 @@ const (
 func u16(b []byte, at int) int { return int(binary.BigEndian.Uint16(b[at:])) }
 func u32(b []byte, at int) int { return int(binary.BigEndian.Uint32(b[at:])) }
 
+// unpack decompresses and parses an embedded font. It does not validate the file.
 func unpack(name, packed string) *Face {
 	file, err := io.ReadAll(brotli.NewReader(strings.NewReader(packed)))
 	if err != nil {
 		panic("font: the program's own " + name + " is damaged: " + err.Error())
 	}
 	f := &Face{Name: name, tables: map[string][]byte{}, glyphs: map[rune]glyph{}}
+	// The table directory follows a 12-byte header. Each 16-byte entry has a tag, a checksum, an offset and a length.
 	for entry := range slices.Chunk(file[12:][:16*u16(file, 4)], 16) {
 		f.tables[string(entry[:4])] = file[u32(entry, 8):][:u32(entry, 12)]
 	}
 	f.em = float64(u16(f.tables["head"], headEm))
 	cmap, loca, numMetrics := f.tables["cmap"], f.tables["loca"], u16(f.tables["hhea"], hheaMetrics)
+	// The first cmap subtable has format 12: a 16-byte header, then groups of first character, last character and first
+	// glyph ID.
 	for group := range slices.Chunk(cmap[u32(cmap, 8)+16:], 12) {
 		for r, glyphID := u32(group, 0), u32(group, 8); r <= u32(group, 4); r, glyphID = r+1, glyphID+1 {
 			g := glyph{
@@ -133,4 +137,5 @@ func (f *Face) Subset(chars []rune) []byte {
 	return append(index, body...)
 }
 
+// padded pads b with zeros to a multiple of four bytes.
 func padded(b []byte) []byte { return append(b, make([]byte, -len(b)&3)...) }
