@@ -61,12 +61,12 @@ func findMatches(list []match, text []byte) []match {
 // counts digits without a branch, which would be mispredicted throughout a hash or an address.
 func nextCandidate(text []byte, i int) int {
 	for digits := 0; i < len(text); i++ {
-		mark := byteClasses[text[i]]
+		class := byteClasses[text[i]]
 		digits++
-		if mark != '0' {
+		if class != '0' {
 			digits = 0
 		}
-		if mark > '0' {
+		if class > '0' {
 			return i
 		}
 		if digits == minNumberDigits {
@@ -164,9 +164,9 @@ const (
 // matchAssignment looks for a secret after its name, as in password=… or "token": "…". It also returns the end of the
 // match, or 0.
 func matchAssignment(list []match, text []byte, at int) ([]match, int) {
-	sign := 1
+	signLen := 1
 	if text[at] == wideColon[0] {
-		sign = len(wideColon)
+		signLen = len(wideColon)
 		if !bytes.HasPrefix(text[at:], []byte(wideColon)) {
 			return list, 0
 		}
@@ -188,7 +188,7 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 		!strings.HasSuffix(key, "authorization") && !(quoted && isSecretField(key)) {
 		return list, 0
 	}
-	from = at + sign
+	from = at + signLen
 	if from < len(text) && text[from] == ' ' {
 		from++
 	}
@@ -198,13 +198,13 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 // appendSecretValue appends the value of key that starts at from, if it may be a secret. It returns the end of the
 // value, or 0.
 func appendSecretValue(list []match, text []byte, from int, key string) ([]match, int) {
-	ends := " \t\r\n&;,\"'<>)]}|"
+	terminators := " \t\r\n&;,\"'<>)]}|"
 	switch {
 	case bytes.HasPrefix(text[from:], []byte(`\"`)): // JSON within JSON
-		ends = `\`
+		terminators = `\`
 		from += 2
 	case from < len(text) && (text[from] == '"' || text[from] == '\''):
-		ends = string(text[from : from+1])
+		terminators = string(text[from : from+1])
 		from++
 	}
 	if strings.HasSuffix(key, "authorization") { // match only HTTP schemes; "authorization: denied" is not a secret
@@ -216,7 +216,7 @@ func appendSecretValue(list []match, text []byte, from int, key string) ([]match
 		from += len(scheme) + 1
 	}
 	to := from
-	for to < len(text) && to-from < secretMax && strings.IndexByte(ends, text[to]) < 0 {
+	for to < len(text) && to-from < secretMax && strings.IndexByte(terminators, text[to]) < 0 {
 		to++
 	}
 	if !mayBeSecret(text[from:to]) {

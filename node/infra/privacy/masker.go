@@ -74,8 +74,8 @@ func (t *Transforms) Hidden() (list []Kind) {
 // Changes reports whether a whole field is changed or omitted.
 func (t *Transforms) Changes(n event.Name) bool { return t != nil && t.active && t.forField(n) != nil }
 
-// known locates, in Masker.text, a sensitive field's value (from:to) and its replacement (to:end).
-type known struct{ from, to, end int }
+// knownValue locates, in Masker.text, a sensitive field's value (from:to) and its replacement (to:end).
+type knownValue struct{ from, to, end int }
 
 // minValueChars is how many characters a value must have to be replaced in other texts.
 const minValueChars = 2
@@ -90,9 +90,9 @@ const (
 // Masker applies Transforms to the texts of one event at a time.
 type Masker struct {
 	transforms *Transforms
-	text       []byte    // the known values, each followed by its replacement
-	known      []known   // positions in text, longest value first
-	overflow   Transform // transform of a value that did not fit into known
+	text       []byte       // the known values, each followed by its replacement
+	known      []knownValue // positions in text, longest value first
+	overflow   Transform    // transform of a value that did not fit into known
 	value      []byte
 	matches    []match
 	spans      []span
@@ -106,7 +106,7 @@ type span struct {
 }
 
 // NewMasker returns a Masker that applies w.
-func NewMasker(w *Transforms) *Masker { return &Masker{transforms: w} }
+func NewMasker(transforms *Transforms) *Masker { return &Masker{transforms: transforms} }
 
 // reset forgets the values of the previous event.
 func (m *Masker) reset() {
@@ -164,12 +164,12 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 		m.overflow = transform
 		return
 	}
-	k := known{from: len(m.text)}
+	k := knownValue{from: len(m.text)}
 	m.text = append(m.text, value...)
 	k.to = len(m.text)
 	m.text = transform(m.text, value)
 	k.end = len(m.text)
-	at, _ := slices.BinarySearchFunc(m.known, k, func(a, b known) int { return (b.to - b.from) - (a.to - a.from) })
+	at, _ := slices.BinarySearchFunc(m.known, k, func(a, b knownValue) int { return (b.to - b.from) - (a.to - a.from) })
 	m.known = slices.Insert(m.known, at, k)
 }
 
@@ -188,13 +188,13 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 		}
 	}
 	m.matches = findMatches(m.matches[:0], value)
-	for _, f := range m.matches {
-		transform := m.transforms.kinds[f.kind]
-		if f.kind == None {
+	for _, found := range m.matches {
+		transform := m.transforms.kinds[found.kind]
+		if found.kind == None {
 			transform = m.transforms.forged
 		}
 		if transform != nil {
-			m.addSpan(span{f.from, f.to, nil, transform})
+			m.addSpan(span{found.from, found.to, nil, transform})
 		}
 	}
 	at := 0
@@ -255,7 +255,7 @@ func (m *Masker) Event(e *event.Event) {
 	var changes []change
 	for i := 0; i < len(fields); {
 		name, end := fields[i].Name(), e.End(i)
-		one, same := change{name: name}, true
+		fieldChange, same := change{name: name}, true
 		for j := i; j < end; j++ {
 			old := e.Raw(&fields[j])
 			if old == nil && (m.transforms.forField(name) != nil || !name.Known()) {
@@ -266,10 +266,10 @@ func (m *Masker) Event(e *event.Event) {
 			}
 			replaced := m.Text(nil, name, old)
 			same = same && bytes.Equal(old, replaced)
-			one.values = append(one.values, string(replaced))
+			fieldChange.values = append(fieldChange.values, string(replaced))
 		}
 		if !same || m.transforms.Drops(name) {
-			changes = append(changes, one)
+			changes = append(changes, fieldChange)
 		}
 		i = end
 	}

@@ -5,8 +5,8 @@ import "bytes"
 // MasksPackets reports whether Overwrite can apply these rules. It cannot if they cover single fields or account names,
 // which have no pattern to match.
 func (t *Transforms) MasksPackets() bool {
-	for _, way := range t.fields {
-		if way != nil {
+	for _, transform := range t.fields {
+		if transform != nil {
 			return false
 		}
 	}

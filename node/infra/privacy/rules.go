@@ -131,18 +131,18 @@ func Parse(file, text string) (Rules, error) {
 // OverriddenBy returns r followed by the rules of a nearer site. If the nearer site protects a kind, no rule in r can
 // expose a field of that kind.
 func (r Rules) OverriddenBy(nearer Rules) Rules {
-	var covers [numKinds][numDestinations]How
+	var nearerAction [numKinds][numDestinations]How
 	for _, n := range nearer {
-		for w, there := range n.Where {
-			if there && n.Kind != None {
-				covers[n.Kind][w] = n.How
+		for w, applies := range n.Where {
+			if applies && n.Kind != None {
+				nearerAction[n.Kind][w] = n.How
 			}
 		}
 	}
 	all := slices.Concat(r, nearer)
 	for i, far := range r {
 		for w := range numDestinations {
-			if far.Kind == None && far.How != Hide && covers[kindOf(far.Field)][w] != Keep {
+			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][w] != Keep {
 				all[i].Where[w] = false
 			}
 		}
@@ -152,7 +152,7 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 
 // Transforms compiles the rules for one destination. seals are the site's own.
 func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
-	w := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
+	out := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
 	transformFor := func(h How, k Kind) Transform {
 		switch h {
 		case Mask:
@@ -171,25 +171,25 @@ func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
 		switch {
 		case !rule.Where[where]:
 		case rule.Kind != None:
-			w.kinds[rule.Kind], w.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
+			out.kinds[rule.Kind], out.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
 		default:
-			w.fields[rule.Field] = transformFor(rule.How, kindOf(rule.Field))
-			w.drop[rule.Field] = rule.How == Hide
+			out.fields[rule.Field] = transformFor(rule.How, kindOf(rule.Field))
+			out.drop[rule.Field] = rule.How == Hide
 		}
 	}
 	// an alert's attacker and victim fields repeat these addresses
-	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} {
+	for _, address := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
-			if transformFor := w.fields[end]; transformFor != nil && !w.drop[role] {
-				w.fields[role], w.drop[role] = transformFor, w.drop[end]
+			if transformFor := out.fields[address]; transformFor != nil && !out.drop[role] {
+				out.fields[role], out.drop[role] = transformFor, out.drop[address]
 			}
 		}
 	}
-	for _, f := range w.fields {
-		w.active = w.active || f != nil
+	for _, f := range out.fields {
+		out.active = out.active || f != nil
 	}
-	for _, f := range w.kinds {
-		w.active = w.active || f != nil
+	for _, f := range out.kinds {
+		out.active = out.active || f != nil
 	}
-	return w
+	return out
 }

@@ -73,13 +73,13 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 
 // transforms returns Transforms that apply seal to every encrypted kind.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
-	w := &Transforms{active: true, forged: seal(None)}
+	out := &Transforms{active: true, forged: seal(None)}
 	for k, sealed := range s.kinds {
 		if sealed {
-			w.kinds[k] = seal(Kind(k))
+			out.kinds[k] = seal(Kind(k))
 		}
 	}
-	return w
+	return out
 }
 
 // SealText encrypts the sensitive values that it finds in text by pattern, so that the text can be stored where others
@@ -236,8 +236,8 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 			}
 		}
 		if !seals.Sealed(n) {
-			c := NewMasker(seals.transforms(seals.transformForKey(keyNumber)))
-			add(c.Text(nil, n, []byte(text)))
+			masker := NewMasker(seals.transforms(seals.transformForKey(keyNumber)))
+			add(masker.Text(nil, n, []byte(text)))
 		}
 	}
 	return list
