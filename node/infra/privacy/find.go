@@ -15,8 +15,8 @@ type match struct {
 	from, to int
 }
 
-// byteClasses classifies the bytes at which a match may be detected: digits, and the characters before or after a
-// secret. It is read-only.
+// byteClasses classifies the bytes at which a match may be detected. The class is '0' for a digit, '@' for an at sign,
+// '=' for an equals sign or colon, '<' for the possible start of a sealed value, and zero otherwise. It is read-only.
 var byteClasses = func() (m [256]byte) {
 	for c := '0'; c <= '9'; c++ {
 		m[c] = '0'
@@ -66,6 +66,7 @@ func nextCandidate(text []byte, i int) int {
 		if class != '0' {
 			digits = 0
 		}
+		// All marker classes are greater than '0'.
 		if class > '0' {
 			return i
 		}
@@ -85,6 +86,7 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 		(isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
 		return list
 	}
+	// An identity card number may end in the check character X. end includes it, and to does not.
 	end := to
 	if end < len(text) && text[end]|0x20 == 'x' {
 		end++
@@ -96,9 +98,11 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	switch n := text[from:to]; {
 	case personal.IsIdentity(text[from:end]):
 		return append(list, match{Identity, from, end})
+	// No other kind of number ends in X.
 	case end != to:
 	case personal.IsPhone(n):
 		return append(list, match{Phone, from, to})
+	// This is a phone number after China's country code, which is left out of the match.
 	case len(n) == 13 && bytes.HasPrefix(n, []byte("86")) && personal.IsPhone(n[2:]),
 		len(n) == 15 && bytes.HasPrefix(n, []byte("0086")) && personal.IsPhone(n[4:]):
 		return append(list, match{Phone, to - 11, to})
@@ -117,6 +121,7 @@ func matchAtSign(list []match, text []byte, at int) []match {
 		(isLetter(text[from-1]) || isDigit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
 		from--
 	}
+	// Check for scheme://user:password@host.
 	if from > 0 && text[from-1] == ':' {
 		if slashes := bytes.LastIndex(text[max(0, from-maxLocalPartBytes):from],
 			[]byte("://")); slashes >= 0 &&
@@ -127,6 +132,7 @@ func matchAtSign(list []match, text []byte, at int) []match {
 			return append(list, match{Credential, from, at})
 		}
 	}
+	// Scan the domain. dot is the position of its last dot.
 	to, dot := at+1, 0
 	for to < len(text) &&
 		(isLetter(text[to]) || isDigit(text[to]) || text[to] == '-' || text[to] == '.' && text[to-1] != '.') {
@@ -139,6 +145,7 @@ func matchAtSign(list []match, text []byte, at int) []match {
 		to--
 		dot = at + bytes.LastIndexByte(text[at:to], '.')
 	}
+	// A mail address needs a local part and a top-level domain of at least two letters.
 	if from == at || dot <= at+1 || to-dot < 3 || bytes.ContainsAny(text[dot+1:to], "0123456789-") ||
 		isSystemdUnitSuffix(string(text[dot+1:to])) {
 		return list
@@ -171,6 +178,7 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 			return list, 0
 		}
 	}
+	// Scan backwards for the name, skipping up to three quotes, spaces or backslashes before the sign.
 	end := at
 	for end > 0 && at-end < 3 && strings.IndexByte("\"' \\", text[end-1]) >= 0 {
 		end--
@@ -252,6 +260,8 @@ func canEndSecretKey(c byte) bool {
 	return c >= utf8.RuneSelf
 }
 
+// isSecretKey reports whether a lower-case name denotes a secret. colon is true if the name is followed by a colon
+// rather than an equals sign.
 func isSecretKey(key string, colon bool) bool {
 	for _, word := range []string{"password", "passwd", "passphrase", "secret", "密码", "口令"} {
 		if strings.HasSuffix(key, word) {

@@ -38,6 +38,7 @@ func keepFirstChar(dst, value []byte) []byte {
 // keepEnds masks all but some bytes at each end. If too few would be masked, it falls back to keepFirstChar.
 func keepEnds(before, after int) Transform {
 	return func(dst, value []byte) []byte {
+		// The masked part may be at most three bytes shorter than the visible part, as in an 11-digit phone number.
 		if len(value) < 2*(before+after)-3 {
 			return keepFirstChar(dst, value)
 		}

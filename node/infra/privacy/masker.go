@@ -105,7 +105,7 @@ type span struct {
 	transform   Transform
 }
 
-// NewMasker returns a Masker that applies w.
+// NewMasker returns a Masker that applies transforms.
 func NewMasker(transforms *Transforms) *Masker { return &Masker{transforms: transforms} }
 
 // reset forgets the values of the previous event.
@@ -253,6 +253,7 @@ func (m *Masker) Event(e *event.Event) {
 		values []string
 	}
 	var changes []change
+	// fields[i:end] are the values of one field. Changes are applied afterwards, because they alter the field list.
 	for i := 0; i < len(fields); {
 		name, end := fields[i].Name(), e.End(i)
 		fieldChange, same := change{name: name}, true

@@ -128,8 +128,8 @@ func Parse(file, text string) (Rules, error) {
 	return out, nil
 }
 
-// OverriddenBy returns r followed by the rules of a nearer site. If the nearer site protects a kind, no rule in r can
-// expose a field of that kind.
+// OverriddenBy returns r followed by nearer, the rules of a site that is nearer in the tree. If nearer protects a kind,
+// no rule in r can expose a field of that kind.
 func (r Rules) OverriddenBy(nearer Rules) Rules {
 	var nearerAction [numKinds][numDestinations]How
 	for _, n := range nearer {
@@ -142,6 +142,8 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 	all := slices.Concat(r, nearer)
 	for i, far := range r {
 		for w := range numDestinations {
+			// A field rule would take precedence over the nearer site's rule for its kind, so it is disabled unless it
+			// hides the field.
 			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][w] != Keep {
 				all[i].Where[w] = false
 			}

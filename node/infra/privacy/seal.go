@@ -170,6 +170,7 @@ func (s *Seals) Open(text string) string {
 		}
 		switch {
 		case err != nil || len(value) == 0:
+			// This is not a value of ours. Copy the prefix, and set end so that the scan resumes right after it.
 			end = len(sealedPrefix) - len(sealedSuffix)
 			out.WriteString(sealedPrefix)
 		case value[0] == classRaw && s.noRaw:
