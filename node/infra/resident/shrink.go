@@ -22,6 +22,8 @@ func Shrink() {
 	var from, to uintptr
 	for line := range strings.Lines(string(text)) {
 		switch f := strings.Fields(line); {
+		// This line begins a read-only mapping of the executable: address range, permissions, offset, device, inode and
+		// path.
 		case len(f) == 6 && f[5] == self && !strings.Contains(f[1], "w"):
 			_, _ = fmt.Sscanf(f[0], "%x-%x", &from, &to)
 		case len(f) == 3 && f[0] == "Anonymous:":
