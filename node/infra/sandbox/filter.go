@@ -16,8 +16,8 @@ func load(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 }
 
-func jumpIf(how uint16, k uint32, skipIf, skipElse uint8) unix.SockFilter {
-	return unix.SockFilter{Code: unix.BPF_JMP | how, K: k, Jt: skipIf, Jf: skipElse}
+func jumpIf(op uint16, k uint32, skipIfTrue, skipIfFalse uint8) unix.SockFilter {
+	return unix.SockFilter{Code: unix.BPF_JMP | op, K: k, Jt: skipIfTrue, Jf: skipIfFalse}
 }
 
 // filterPrologue returns the start of a seccomp program, which checks the architecture and loads the system call
