@@ -16,6 +16,8 @@ func load(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 }
 
+// jumpIf returns a BPF instruction that compares the loaded value with k, and skips a number of instructions depending
+// on the result.
 func jumpIf(op uint16, k uint32, skipIfTrue, skipIfFalse uint8) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_JMP | op, K: k, Jt: skipIfTrue, Jf: skipIfFalse}
 }
@@ -59,10 +61,11 @@ func denyListFilter() []unix.SockFilter {
 		code = append(code, jumpIf(unix.BPF_JEQ, n, 0, 1), deny)
 	}
 	return append(code,
+		// Deny x32 calls, and clone if it creates a user namespace.
 		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
 		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
 		deny, allow,
-		// AF_VSOCK, for example, reaches the hypervisor from any namespace
+		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace.
 		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0),
 		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),
 		jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
@@ -90,13 +93,13 @@ func allowListFilter() []unix.SockFilter {
 		code = append(code, jumpIf(unix.BPF_JEQ, n, 0, 1), allow)
 	}
 	return append(code,
-		// threads, no processes
+		// Allow clone for threads, but not for processes.
 		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_THREAD, 0, 1),
 		allow, deny,
-		// only its own threads
+		// Allow tgkill only for this process's own threads.
 		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1),
 		allow, deny,
-		// flags and duplicates only; F_SETOWN could signal other processes
+		// Allow fcntl only for flags and duplicates, by its second argument. F_SETOWN could signal other processes.
 		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8),
 		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
 		deny,

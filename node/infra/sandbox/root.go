@@ -51,6 +51,7 @@ func buildRoot(read, write []string) error {
 	}
 	// fails if the node's own /proc is masked; few programs need it
 	_ = unix.Mount("proc", root+"/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "")
+	// /dev/shm holds the old root only until it is detached below.
 	if err := unix.PivotRoot(root, root+"/dev/shm"); err != nil {
 		return err
 	}
