@@ -34,21 +34,21 @@ type workbook struct {
 // EachRow calls row for each row of every sheet of a workbook, including hidden sheets, whether or not the rows form a
 // table. Dates stay numbers. The caller must limit the number of sheets.
 func EachRow(files *zip.Reader, row func(cells []string) error) error {
-	b := workbook{files: files}
-	texts := ""
+	book := workbook{files: files}
+	sharedStringsPart := ""
 	sheets := map[string]bool{}
-	err := b.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
+	err := book.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
 		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
 		case kind == "worksheet" && len(sheets) < len(files.File):
 			sheets[target] = true
 		case kind == "sharedStrings":
-			texts = target
+			sharedStringsPart = target
 		}
 		return nil
 	})
-	err = cmp.Or(err, b.readSharedStrings(texts))
+	err = cmp.Or(err, book.readSharedStrings(sharedStringsPart))
 	for _, sheet := range slices.Sorted(maps.Keys(sheets)) {
-		err = cmp.Or(err, b.readRows(sheet, row))
+		err = cmp.Or(err, book.readRows(sheet, row))
 	}
 	return err
 }
@@ -91,13 +91,13 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 	defer func() { _ = file.Close() }() // read-only
 	limited := &io.LimitedReader{R: file}
 	in := xml.NewDecoder(limited)
-	open := []element{{}}
+	stack := []element{{}}
 	for {
 		limited.N = tokenBytesMax
 		token, err := in.Token()
-		e := &open[len(open)-1]
+		e := &stack[len(stack)-1]
 		switch {
-		case limited.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax ||
+		case limited.N == 0 || len(stack) > depthMax || len(e.value) > tokenBytesMax ||
 			len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):
@@ -107,14 +107,14 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			open = append(open, element{StartElement: t})
+			stack = append(stack, element{StartElement: t})
 		case xml.CharData:
 			if e.is("v", "t") {
 				e.value = append(e.value, t...)
 			}
 		case xml.EndElement:
-			open = open[:len(open)-1]
-			if parent := &open[len(open)-1]; e.is("v", "t", "r", "is") {
+			stack = stack[:len(stack)-1]
+			if parent := &stack[len(stack)-1]; e.is("v", "t", "r", "is") {
 				parent.value = append(parent.value, e.value...)
 			} else if err := ended(e, parent); err != nil {
 				return err
