@@ -93,6 +93,7 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 	in := xml.NewDecoder(limited)
 	stack := []element{{}}
 	for {
+		// Reset the read limit for each token.
 		limited.N = tokenBytesMax
 		token, err := in.Token()
 		e := &stack[len(stack)-1]
@@ -114,6 +115,8 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 			}
 		case xml.EndElement:
 			stack = stack[:len(stack)-1]
+			// Values (v), texts (t), runs (r) and inline strings (is) pass their text to the parent instead of being
+			// reported.
 			if parent := &stack[len(stack)-1]; e.is("v", "t", "r", "is") {
 				parent.value = append(parent.value, e.value...)
 			} else if err := ended(e, parent); err != nil {
@@ -170,6 +173,7 @@ func columnOf(reference string, fallback int) (n int) {
 // cellValue returns a cell's value as a user would type it.
 func (w *workbook) cellValue(cell *element) (string, error) {
 	value := string(cell.value)
+	// The cell's type is s for a shared string, b for a boolean, and n or none for a number.
 	switch cell.attr("t") {
 	case "s":
 		i, err := strconv.Atoi(value)

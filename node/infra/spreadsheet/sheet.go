@@ -76,6 +76,7 @@ func writeXLSX(w io.Writer, tables []Table) error {
 	taken := map[string]bool{"": true}
 	for i, t := range tables {
 		file := fmt.Sprintf("sheet%d.xml", i+1)
+		// Sheet names have at most 31 characters and must be unique. This leaves room for a number.
 		name := fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))
 		for taken[strings.ToLower(name)] {
 			name += fmt.Sprint(i + 1)
@@ -101,6 +102,7 @@ func (t *Table) worksheet() string {
 			if i > 0 && plainNumber.MatchString(cell) {
 				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, columnName(j), i+1, cell)
 			} else if cell != "" {
+				// The style is 1 in the header row and 2 below it; see styles.
 				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`,
 					columnName(j), i+1, min(i+1, 2), cellText(cell))
 			}
