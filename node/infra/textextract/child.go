@@ -55,11 +55,11 @@ func (r childResult) err() error {
 }
 
 func childErrorText(err error) string {
-	seven, isSeven := errors.AsType[*sevenzip.ReadError](err)
+	sevenZipErr, isSevenZip := errors.AsType[*sevenzip.ReadError](err)
 	switch {
 	case err == nil:
 		return ""
-	case errors.Is(err, ErrEncrypted), isSeven && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
+	case errors.Is(err, ErrEncrypted), isSevenZip && sevenZipErr.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
 		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
 		return ErrEncrypted.Error()
 	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge),
@@ -90,11 +90,11 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 		err = ErrNoTool
 	}
 	for err == nil {
-		var p childResult
-		if answers.Decode(&p) != nil {
+		var result childResult
+		if answers.Decode(&result) != nil {
 			break
 		}
-		err = each(p)
+		err = each(result)
 	}
 	if err != nil {
 		stop()
@@ -112,8 +112,8 @@ func Enter() {
 		return
 	}
 	out := json.NewEncoder(os.Stdout)
-	send := func(p childResult) {
-		if out.Encode(p) != nil {
+	send := func(result childResult) {
+		if out.Encode(result) != nil {
 			unix.Exit(1) // the parent has stopped reading
 		}
 	}
@@ -138,15 +138,15 @@ func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 		}
 	}()
 	if turns, parseErr := strconv.Atoi(job); parseErr == nil {
-		return scanpage.Each(data, turns, func(p scanpage.Page) { send(childResult{Page: p}) })
+		return scanpage.Each(data, turns, func(result scanpage.Page) { send(childResult{Page: result}) })
 	}
 	return unpack(data, func(name string, r io.Reader, err error) {
-		p := childResult{Name: decodeName(name)}
+		result := childResult{Name: decodeName(name)}
 		if err == nil {
-			p.Data, err = readAllLimited(r)
+			result.Data, err = readAllLimited(r)
 		}
-		p.Fault = childErrorText(err)
-		send(p)
+		result.Fault = childErrorText(err)
+		send(result)
 	})
 }
 

@@ -21,21 +21,21 @@ type storage map[string][]byte
 // a separate storage.
 func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (firstErr error) {
 	storages := map[string]storage{".": {}}
-	err := runInChild(ctx, unpackJob, trimStart(data), func(p childResult) error {
-		dir := path.Dir(p.Name)
-		firstErr = cmp.Or(firstErr, p.err())
+	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
+		dir := path.Dir(stream.Name)
+		firstErr = cmp.Or(firstErr, stream.err())
 		if storages[dir] == nil {
 			storages[dir] = storage{}
 		}
-		storages[dir][strings.ToLower(path.Base(p.Name))] = p.Data
-		return e.charge(ctx, len(p.Data)+len(p.Name)+memberCost/16)
+		storages[dir][strings.ToLower(path.Base(stream.Name))] = stream.Data
+		return e.charge(ctx, len(stream.Data)+len(stream.Name)+memberCost/16)
 	})
 	firstErr = cmp.Or(firstErr, err)
 	for _, dir := range slices.Sorted(maps.Keys(storages)) {
 		known, err := e.readStorage(ctx, storages[dir], depth)
-		_, object := storages[dir]["compobj"]
+		_, hasCompObj := storages[dir]["compobj"]
 		if embedded := strings.HasPrefix(dir, "ObjectPool/") ||
-			strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && object) {
+			strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && hasCompObj) {
 			err = ErrFormat
 		}
 		if dir != "." {

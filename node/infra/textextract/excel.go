@@ -52,9 +52,9 @@ type xlsBook struct {
 // readXLS reads all sheets, including hidden ones, and the comments and text boxes.
 func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
 	b := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}
-	open := 0
+	openSubstreams := 0
 	b.damaged = u16(stream, 0) != xlsBegin
-	for len(stream) >= 4 && (open > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
+	for len(stream) >= 4 && (openSubstreams > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
 		kind, r := u16(stream, 0), xlsRecord{}
 		for len(r.parts) == 0 || u16(stream, 0) == xlsContinue {
 			body, _ := sliceAt(stream, 4, u16(stream, 2))
@@ -67,10 +67,10 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 		case xlsPassword:
 			return ErrEncrypted
 		case xlsBegin:
-			open++
+			openSubstreams++
 		case xlsEnd:
-			open--
-			if open == 0 {
+			openSubstreams--
+			if openSubstreams == 0 {
 				if err := e.flushXLSSheet(ctx, &b); err != nil {
 					return err
 				}
@@ -80,7 +80,7 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 		}
 	}
 	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
-	if open > 0 || b.damaged || slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
+	if openSubstreams > 0 || b.damaged || slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
 		return errDamaged
 	}
 	return err
@@ -112,7 +112,7 @@ func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	data := r.parts[0]
 	cell := xlsCell{row: u16(data, 0), column: u16(data, 2)}
-	long := func() string {
+	doubleValue := func() string {
 		return strconv.FormatFloat(math.Float64frombits(uint64(u32(data, 6))|uint64(u32(data, 10))<<32), 'f', -1, 64)
 	}
 	switch kind {
@@ -131,11 +131,11 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		r.readBytes(6)
 		cell.text = r.readString(b.unicode)
 	case xlsNumber:
-		cell.text = long()
+		cell.text = doubleValue()
 	case xlsFormula:
 		b.formula = cell
 		if u16(data, 12) != 0xffff {
-			cell.text = long()
+			cell.text = doubleValue()
 		}
 	case xlsFormulaText:
 		cell = b.formula

@@ -175,27 +175,27 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 // Such numbers are kept only if most digits of their column join in the same way. An identity card number is always
 // kept, because its birth date is sufficient evidence.
 func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
-	var all, joined []float64
+	var fragmentCentres, joinedCentres []float64
 	for _, line := range lines {
 		for _, w := range line {
 			if len(w.text) < 11 && leadingDigits(w.text) == w.text ||
 				len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
-				all = append(all, w.centre())
+				fragmentCentres = append(fragmentCentres, w.centre())
 			}
 		}
 	}
 	for _, w := range wraps {
 		for _, p := range w.parts {
-			joined = append(joined, p.centre())
+			joinedCentres = append(joinedCentres, p.centre())
 		}
 	}
-	slices.Sort(all)
-	slices.Sort(joined)
+	slices.Sort(fragmentCentres)
+	slices.Sort(joinedCentres)
 	return slices.DeleteFunc(wraps, func(w wrappedNumber) bool {
 		count := func(centres []float64) int {
 			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
 		}
-		return !resemblesIdentity(w.number) && count(joined)*3 < count(all)*2
+		return !resemblesIdentity(w.number) && count(joinedCentres)*3 < count(fragmentCentres)*2
 	})
 }
 
@@ -241,14 +241,14 @@ func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 			p.text = ""
 		}
 	}
-	others := make([]int, len(lines))
+	wordCounts := make([]int, len(lines))
 	for i, line := range lines {
 		for _, w := range line {
-			others[i] += min(1, len(w.text))
+			wordCounts[i] += min(1, len(w.text))
 		}
 	}
 	for i, w := range wraps {
-		around := others[w.first : w.last+1]
+		around := wordCounts[w.first : w.last+1]
 		home := w.first + slices.Index(around, slices.Max(around))
 		lines[home] = append(lines[home], &joined[i])
 	}

@@ -23,18 +23,18 @@ import (
 // eachToken calls visit for each XML token, and fails if the data ends inside an element.
 func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	const tokenMax, binaryMax = 1 << 20, 16 << 20
-	var left int64
+	var bytesLeft int64
 	data = trimStart(data)
-	valid := sync.OnceValue(func() bool { return utf8.Valid(data) })
-	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &left})
+	isUTF8 := sync.OnceValue(func() bool { return utf8.Valid(data) })
+	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &bytesLeft})
 	in.Strict, in.CharsetReader = false, func(label string, r io.Reader) (io.Reader, error) {
-		if valid() { // already decoded, or the charset label is incorrect
+		if isUTF8() { // already decoded, or the charset label is incorrect
 			return r, nil
 		}
 		return charset.NewReaderLabel(label, r)
 	}
 	for open, limit := 0, int64(tokenMax); ctx.Err() == nil; {
-		left = limit
+		bytesLeft = limit
 		token, err := in.RawToken()
 		switch {
 		case errors.Is(err, io.EOF) && open <= 0:
@@ -76,42 +76,42 @@ func attribute(e xml.StartElement, name string) string {
 // and cells.
 func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error {
 	var text textBuilder
-	var embedded error
-	cells, binary := 0, false
+	var embeddedErr error
+	openCells, inBinary := 0, false
 	err := eachToken(ctx, data, func(token xml.Token) {
 		switch t := token.(type) {
 		case xml.CharData:
-			if binary {
-				embedded = cmp.Or(embedded, e.readBase64(ctx, t, depth))
+			if inBinary {
+				embeddedErr = cmp.Or(embeddedErr, e.readBase64(ctx, t, depth))
 			} else if !bytes.Contains(t, []byte("\n")) || len(bytes.TrimSpace(t)) > 0 {
 				text.add(string(t))
 			}
 		case xml.StartElement:
-			binary = isBinaryElement(t.Name.Local)
+			inBinary = isBinaryElement(t.Name.Local)
 			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
-				cells++
+				openCells++
 			case "s": // a pivot table keeps a copy of its source
 				if value := attribute(t, "v"); value != "" {
 					text.add(value + "\n")
 				}
 			}
 		case xml.EndElement:
-			binary = false
+			inBinary = false
 			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
-				cells = max(0, cells-1)
+				openCells = max(0, openCells-1)
 				text.endCell()
 			case "tr", "table-row", "Row":
 				text.endRow()
 			case "p", "h", "br", "line-break", "comment", "row":
-				text.endParagraph(cells > 0)
+				text.endParagraph(openCells > 0)
 			case "tab", "s", "v", "instrText", "delText", "posOffset":
 				text.add(" ")
 			}
 		}
 	})
-	return cmp.Or(e.write(text.String()), err, embedded)
+	return cmp.Or(e.write(text.String()), err, embeddedErr)
 }
 
 func (e *extraction) readBase64(ctx context.Context, text []byte, depth int) error {

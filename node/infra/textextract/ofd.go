@@ -61,18 +61,18 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 
 // parseNumberList parses up to limit numbers of a list, in which "g 3 1.5" means 1.5 three times.
 func parseNumberList(list string, limit int) (out []float64) {
-	repeat, counting := 1, false
+	repeat, expectCount := 1, false
 	for field := range strings.FieldsSeq(list) {
 		n, err := strconv.ParseFloat(field, 64)
 		switch {
 		case len(out) >= limit:
 			return out
 		case field == "g":
-			counting = true
+			expectCount = true
 		case err != nil || math.IsNaN(n) || math.Abs(n) > 1e6:
-		case counting:
+		case expectCount:
 			repeat = int(n)
-			counting = false
+			expectCount = false
 		default:
 			for range min(repeat, limit-len(out)) {
 				out = append(out, n)
@@ -86,54 +86,54 @@ func parseNumberList(list string, limit int) (out []float64) {
 // placeCharacters splits a TextCode into words wherever its character positions jump. One TextCode may hold a whole
 // row, or all lines of a cell.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
-	one := func(e xml.StartElement, name string) float64 {
+	numberAttr := func(e xml.StartElement, name string) float64 {
 		return append(parseNumberList(attribute(e, name), 1), 0)[0]
 	}
-	size := cmp.Or(one(object, "Size"), 3.5)
+	size := cmp.Or(numberAttr(object, "Size"), 3.5)
 	box := parseNumberList(attribute(object, "Boundary"), 2)
-	m := parseNumberList(attribute(object, "CTM"), 6)
+	ctm := parseNumberList(attribute(object, "CTM"), 6)
 	if len(box) < 2 {
 		box = []float64{0, float64(serial) * 10 * size}
 	}
-	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // rotated text is treated as upright
-		m = []float64{1, 0, 0, 1, 0, 0}
+	if len(ctm) < 6 || ctm[0] <= 0 || ctm[3] <= 0 { // rotated text is treated as upright
+		ctm = []float64{1, 0, 0, 1, 0, 0}
 	}
-	across := parseNumberList(attribute(code, "DeltaX"), len(text))
-	down := parseNumberList(attribute(code, "DeltaY"), len(text))
-	x := one(code, "X")
-	y := one(code, "Y")
+	deltaX := parseNumberList(attribute(code, "DeltaX"), len(text))
+	deltaY := parseNumberList(attribute(code, "DeltaY"), len(text))
+	x := numberAttr(code, "X")
+	y := numberAttr(code, "Y")
 	jumped := true
 	var run strings.Builder
 	for i, r := range []rune(text) {
-		wide := size
+		charWidth := size
 		if r < unicode.MaxASCII {
-			wide = size / 2
+			charWidth = size / 2
 		}
-		left := box[0] + m[0]*x + m[4]
-		base := box[1] + m[3]*y + m[5]
+		left := box[0] + ctm[0]*x + ctm[4]
+		baseline := box[1] + ctm[3]*y + ctm[5]
 		if jumped {
 			run = strings.Builder{}
-			words = append(words, word{left: left, top: base - 0.85*m[3]*size, bottom: base + 0.15*m[3]*size})
+			words = append(words, word{left: left, top: baseline - 0.85*ctm[3]*size, bottom: baseline + 0.15*ctm[3]*size})
 		}
 		if !unicode.IsSpace(r) {
 			run.WriteRune(r)
 		}
-		dx, dy := wide, 0.0
-		if i < len(across) {
-			dx = across[i]
+		dx, dy := charWidth, 0.0
+		if i < len(deltaX) {
+			dx = deltaX[i]
 		}
-		if i < len(down) {
-			dy = down[i]
+		if i < len(deltaY) {
+			dy = deltaY[i]
 		}
 		words[len(words)-1].text = run.String()
-		words[len(words)-1].right = left + m[0]*wide
+		words[len(words)-1].right = left + ctm[0]*charWidth
 		x = x + dx
 		y = y + dy
-		jumped = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > wide+size/3
+		jumped = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > charWidth+size/3
 		if unicode.IsSpace(r) {
 			words[len(words)-1].right = left
 		} else if !jumped {
-			words[len(words)-1].right = left + m[0]*max(dx, wide)
+			words[len(words)-1].right = left + ctm[0]*max(dx, charWidth)
 		}
 	}
 	return words

@@ -65,14 +65,14 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 
 // readArchive reads the archive formats that the child unpacks.
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
-	err := runInChild(ctx, unpackJob, data, func(p childResult) error {
-		if p.Fault != "" {
-			firstErr = cmp.Or(firstErr, memberError(p.Name, p.err()))
+	err := runInChild(ctx, unpackJob, data, func(member childResult) error {
+		if member.Fault != "" {
+			firstErr = cmp.Or(firstErr, memberError(member.Name, member.err()))
 		}
 		before := e.bytesLeft
-		firstErr = cmp.Or(firstErr, e.readMember(ctx, p.Name, bytes.NewReader(p.Data), depth))
+		firstErr = cmp.Or(firstErr, e.readMember(ctx, member.Name, bytes.NewReader(member.Data), depth))
 		// charge for it even if it was not read, because the child has unpacked it
-		e.bytesLeft = min(e.bytesLeft, before-int64(len(p.Data)))
+		e.bytesLeft = min(e.bytesLeft, before-int64(len(member.Data)))
 		return e.charge(ctx, 0)
 	})
 	return cmp.Or(firstErr, err)
@@ -87,13 +87,13 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return slices.Contains(names, f.Name) })
 	}
-	read := e.readXML
+	readXML := e.readXML
 	skip := func(string) bool { return false }
 	switch {
 	case has("Encryptions.xml") && has("OFD.xml"):
 		return ErrEncrypted
 	case has("OFD.xml"):
-		read = e.readOFD
+		readXML = e.readOFD
 	case has("META-INF/manifest.xml") && odfEncrypted(archive):
 		return ErrEncrypted
 	case has("xl/workbook.bin"), has("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), has("Index/Document.iwa"):
@@ -103,14 +103,14 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 		firstErr = e.readXLSX(ctx, archive)
 		skip = func(name string) bool { return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml" }
 	case !has("[Content_Types].xml", "META-INF/manifest.xml"):
-		read = nil
+		readXML = nil
 	}
 	for _, f := range archive.File {
 		if err := e.charge(ctx, 0); err != nil {
 			return cmp.Or(firstErr, err)
 		}
-		if !skip(f.Name) && (read == nil || !isLayout(f.Name)) {
-			firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, read, depth))
+		if !skip(f.Name) && (readXML == nil || !isLayout(f.Name)) {
+			firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))
 		}
 	}
 	return firstErr

@@ -27,21 +27,21 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
 		firstErr = cmp.Or(firstErr, errDamaged)
 	}
-	var scans []bool
+	var needsOCR []bool
 	for page := range bytes.SplitSeq(sliceFrom(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
 		text, _ := pageText(rotateUpright(pdfWords(page)))
 		if err := cmp.Or(e.write(text), context.Cause(ctx)); err != nil {
 			return err
 		}
-		scans = append(scans, !hasUsableText(text))
+		needsOCR = append(needsOCR, !hasUsableText(text))
 	}
 	if !containsAny(boxes, "<page ") || errors.Is(firstErr, ErrNoTool) {
 		return cmp.Or(firstErr, errDamaged)
 	}
-	firstErr = cmp.Or(firstErr, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans),
+	firstErr = cmp.Or(firstErr, markPictures(ctx, data, needsOCR), markUnmapped(ctx, data, needsOCR),
 		e.readPDFAttachments(ctx, data, depth))
-	for i, scan := range scans {
-		if !scan {
+	for i, needed := range needsOCR {
+		if !needed {
 			continue
 		}
 		image, err := runTool(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile",
@@ -82,17 +82,17 @@ func pdfWords(page []byte) (words []word) {
 // rotateUpright rotates a page whose text runs vertically, as in a wide table. Poppler lists words in reading order,
 // which gives the direction.
 func rotateUpright(words []word) []word {
-	tall := 0
+	tallMinusWide := 0
 	for _, w := range words {
 		if utf8.RuneCountInString(w.text) < 4 {
 			continue
 		}
-		tall--
+		tallMinusWide--
 		if w.height() > w.right-w.left {
-			tall += 2
+			tallMinusWide += 2
 		}
 	}
-	if tall <= 0 {
+	if tallMinusWide <= 0 {
 		return words
 	}
 	downward := words[len(words)-1].left < words[0].left
@@ -107,23 +107,23 @@ func rotateUpright(words []word) []word {
 
 // hasUsableText reports whether a page has enough text that is not the garbage of fonts without a character map.
 func hasUsableText(text string) bool {
-	size, odd := 0, 0
+	size, garbage := 0, 0
 	for _, r := range text {
 		if unicode.IsSpace(r) {
 			continue
 		}
 		size += utf8.RuneLen(r)
 		if r == unicode.ReplacementChar || unicode.In(r, unicode.Co, unicode.Cc) {
-			odd += utf8.RuneLen(r)
+			garbage += utf8.RuneLen(r)
 		}
 	}
-	return size >= pageTextMin && odd*10 < size
+	return size >= pageTextMin && garbage*10 < size
 }
 
 // markPictures marks the pages that have an image larger than an official stamp. A repeated image, such as a
 // letterhead, counts once.
-func markPictures(ctx context.Context, data []byte, scans []bool) error {
-	const sealInches = 2
+func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
+	const stampInches = 2
 	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
@@ -133,12 +133,12 @@ func markPictures(ctx context.Context, data []byte, scans []bool) error {
 		if len(f) < 15 || f[2] == "smask" {
 			continue
 		}
-		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading line parses as page 0
-		page := int(n(0))
-		inches := max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
-		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin &&
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading line parses as page 0
+		page := int(number(0))
+		inches := max(number(3)/number(len(f)-4), number(4)/number(len(f)-3))
+		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) && max(number(3), number(4)) >= scanpage.SideMin &&
 			(!seen[f[10]] || len(f) == 15) {
-			scans[page-1], seen[f[10]] = true, true
+			needsOCR[page-1], seen[f[10]] = true, true
 		}
 	}
 	return err
@@ -148,11 +148,11 @@ var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+
 
 // markUnmapped marks all pages if a font has no character map, because poppler then omits its characters or prints
 // different ones.
-func markUnmapped(ctx context.Context, data []byte, scans []bool) error {
+func markUnmapped(ctx context.Context, data []byte, needsOCR []bool) error {
 	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {
-		for i := range scans {
-			scans[i] = true
+		for i := range needsOCR {
+			needsOCR[i] = true
 		}
 	}
 	return err

@@ -16,26 +16,26 @@ type rtfGroup struct {
 	ignored       bool   // the group holds settings, not text
 	fallbackImage bool   // a second form of an image, for old readers
 	binaryKind    string // "pict" or "objdata"
-	fallback      int    // number of fallback characters that follow \u
+	fallbackCount int    // number of fallback characters that follow \u
 }
 
 // rtfReader is the state of the reader of one file.
 type rtfReader struct {
 	rtfGroup
-	text    textBuilder
-	pending []byte // text in the file's code page
-	binary  []byte
-	skip    int
-	inCell  bool
-	utf8    bool
+	text         textBuilder
+	pending      []byte // text in the file's code page
+	binary       []byte
+	fallbackLeft int
+	inCell       bool
+	utf8         bool
 }
 
-const rtfSettings = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
+const ignoredDestinations = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
 	" sp fldinst bkmkstart bkmkend blipuid objclass pntext pntxta pntxtb pgdsctbl "
 
 func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (firstErr error) {
 	const groupsMax = 1000
-	r := rtfReader{rtfGroup: rtfGroup{fallback: 1}}
+	r := rtfReader{rtfGroup: rtfGroup{fallbackCount: 1}}
 	var outer []rtfGroup
 	for data = trimStart(data); len(data) > 0 && len(outer) < groupsMax; {
 		c := data[0]
@@ -55,7 +55,7 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 			if len(outer) > 0 {
 				r.rtfGroup = outer[len(outer)-1]
 				outer = outer[:len(outer)-1]
-				r.skip = 0
+				r.fallbackLeft = 0
 			}
 		case '\\':
 			data = r.control(data)
@@ -88,8 +88,8 @@ func (r *rtfReader) character(c byte) {
 	switch {
 	case r.binaryKind != "":
 		r.binary = append(r.binary, c)
-	case r.skip > 0:
-		r.skip--
+	case r.fallbackLeft > 0:
+		r.fallbackLeft--
 	case !r.ignored:
 		r.pending = append(r.pending, c)
 	}
@@ -118,7 +118,7 @@ func (r *rtfReader) control(data []byte) []byte {
 	data = bytes.TrimPrefix(data, []byte(" "))
 	switch word {
 	case "uc":
-		r.fallback = n
+		r.fallbackCount = n
 	case "ansicpg":
 		r.utf8 = n == 65001
 	case "pict", "objdata":
@@ -134,19 +134,19 @@ func (r *rtfReader) control(data []byte) []byte {
 	case "u", "par", "line", "tab", "cell", "nestcell", "row", "nestrow", "page", "sect":
 		r.flush()
 		if !r.ignored {
-			r.mark(word, n)
+			r.addControlText(word, n)
 		}
 	default:
-		r.ignored = r.ignored || strings.Contains(rtfSettings, " "+word+" ")
+		r.ignored = r.ignored || strings.Contains(ignoredDestinations, " "+word+" ")
 	}
 	return data
 }
 
-func (r *rtfReader) mark(word string, n int) {
+func (r *rtfReader) addControlText(word string, n int) {
 	switch word {
 	case "u":
 		r.text.add(string(rune(uint16(n))))
-		r.skip = r.fallback
+		r.fallbackLeft = r.fallbackCount
 	case "tab":
 		r.text.add(" ")
 	case "cell", "nestcell":

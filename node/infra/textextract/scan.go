@@ -39,15 +39,15 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	var best []ocrResult // by page
 	for _, turns := range []int{0, 1, 3, 2} {
 		page := -1
-		err := runInChild(ctx, strconv.Itoa(turns), data, func(p childResult) error {
-			if p.Fault != "" {
-				return p.err()
+		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
+			if result.Fault != "" {
+				return result.err()
 			}
 			page++
 			if turns == 0 {
 				best = append(best, ocrResult{})
 			}
-			if p.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
+			if result.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
 				return nil
 			}
 			if turns == 0 {
@@ -56,7 +56,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 					return errTooManyScans
 				}
 			}
-			r, err := recognise(ctx, p.Page)
+			r, err := recognise(ctx, result.Page)
 			if turns == 0 || r.confident > best[page].confident && (r.characters >= 30 || !r.isLegible()) {
 				best[page] = r
 			}
@@ -86,7 +86,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 }
 
 func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
-	const confident = 70
+	const minConfidence = 70
 	mode := "3" // automatic layout analysis
 	if len(page.Lines) > 0 {
 		mode = "6"
@@ -102,12 +102,12 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		if len(f) < 12 || f[0] != "5" || strings.TrimSpace(f[11]) == "" {
 			continue
 		}
-		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // tesseract prints valid numbers
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // tesseract prints valid numbers
 		const pageHeight = 1 << 16
-		w := word{f[11], n(6), n(7) + (n(1)-1)*pageHeight, n(6) + n(8), n(7) + n(9) + (n(1)-1)*pageHeight}
+		w := word{f[11], number(6), number(7) + (number(1)-1)*pageHeight, number(6) + number(8), number(7) + number(9) + (number(1)-1)*pageHeight}
 		size := utf8.RuneCountInString(w.text)
 		r.characters += size
-		if n(10) >= confident || isPersonalNumber(w.text) {
+		if number(10) >= minConfidence || isPersonalNumber(w.text) {
 			r.confident += size
 		}
 		line := strings.Join(f[1:5], " ")

@@ -81,27 +81,27 @@ func joinInCells(text []byte) []byte {
 
 // textBuilder collects the text of a word processor's document: paragraphs, and tables whose cells hold paragraphs.
 type textBuilder struct {
-	done, open strings.Builder
+	done, pending strings.Builder
 }
 
-func (b *textBuilder) add(text string) { b.open.WriteString(text) }
+func (b *textBuilder) add(text string) { b.pending.WriteString(text) }
 
 func (b *textBuilder) endParagraph(inCell bool) {
-	b.open.WriteByte('\n')
+	b.pending.WriteByte('\n')
 	if !inCell {
-		b.done.WriteString(b.open.String())
-		b.open.Reset()
+		b.done.WriteString(b.pending.String())
+		b.pending.Reset()
 	}
 }
 
 func (b *textBuilder) endCell() {
-	b.done.WriteString(cellText(b.open.String()) + "\t")
-	b.open.Reset()
+	b.done.WriteString(cellText(b.pending.String()) + "\t")
+	b.pending.Reset()
 }
 
 func (b *textBuilder) endRow() { b.endParagraph(false) }
 
-func (b *textBuilder) String() string { return b.done.String() + b.open.String() + "\n" }
+func (b *textBuilder) String() string { return b.done.String() + b.pending.String() + "\n" }
 
 // sheetWriter writes the rows of a spreadsheet.
 type sheetWriter struct {

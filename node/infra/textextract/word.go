@@ -17,7 +17,7 @@ const (
 
 // readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
-	const encryptedFlag, secondTable, narrow = 0x100, 0x200, 1 << 30
+	const encryptedFlag, secondTable, oneByteFlag = 0x100, 0x200, 1 << 30
 	main := s["worddocument"]
 	table := s["0table"]
 	if u16(main, docFlags)&secondTable != 0 {
@@ -29,26 +29,26 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	case u16(main, 0) != 0xa5ec || u16(main, 2) < 0xc0: // before Word 97
 		return ErrFormat
 	}
-	list, _ := sliceAt(table, u32(main, docPieces), u32(main, docPieces+4))
-	for hasPrefix(list, "\x01") { // skip formatting data
-		list = sliceFrom(list, 3+u16(list, 1))
+	pieceTable, _ := sliceAt(table, u32(main, docPieces), u32(main, docPieces+4))
+	for hasPrefix(pieceTable, "\x01") { // skip formatting data
+		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
-	list, complete := sliceAt(list, 5, u32(list, 1))
-	count := (len(list) - 4) / 12
+	pieceTable, complete := sliceAt(pieceTable, 5, u32(pieceTable, 1))
+	count := (len(pieceTable) - 4) / 12
 	marks := paragraphMarks(main, table)
-	complete = complete && count > 0 && u32(list, 4*count) >= u32(main, docCharacters)
+	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(main, docCharacters)
 	var text textBuilder
 	for i := range max(count, 0) {
-		at, size := u32(list, 4*(count+1)+8*i+2), 2
-		if at&narrow != 0 {
-			at, size = at&^narrow/2, 1
+		at, charBytes := u32(pieceTable, 4*(count+1)+8*i+2), 2
+		if at&oneByteFlag != 0 {
+			at, charBytes = at&^oneByteFlag/2, 1
 		}
-		data, ok := sliceAt(main, at, size*(u32(list, 4*i+4)-u32(list, 4*i)))
+		data, ok := sliceAt(main, at, charBytes*(u32(pieceTable, 4*i+4)-u32(pieceTable, 4*i)))
 		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
 			return cmp.Or(e.write(text.String()), err)
 		}
 		complete = complete && ok
-		addDOCPiece(&text, data, size, func(end int) paragraphMark { return marks[at+end] })
+		addDOCPiece(&text, data, charBytes, func(end int) paragraphMark { return marks[at+end] })
 	}
 	err := e.write(text.String())
 	if !complete {
@@ -70,7 +70,7 @@ func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) 
 		text.add(decodeOfficeText(data[start:at], size == 2))
 		start = at + size
 		switch {
-		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.open.String()) == "":
+		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.pending.String()) == "":
 			text.endRow()
 		case c == cellEnd:
 			text.endCell()
@@ -94,11 +94,11 @@ const (
 // the same character as an empty cell.
 func paragraphMarks(main, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
-	list, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
+	pageTable, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
 	marks := map[int]paragraphMark{}
-	pages := (len(list) - 4) / 8
+	pages := (len(pageTable) - 4) / 8
 	for i := range max(0, min(pages, len(main)/pageSize)) {
-		page, complete := sliceAt(main, pageSize*(u32(list, 4*(pages+1+i))&0x3fffff), pageSize)
+		page, complete := sliceAt(main, pageSize*(u32(pageTable, 4*(pages+1+i))&0x3fffff), pageSize)
 		if !complete {
 			continue
 		}
