@@ -86,6 +86,7 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
 	answers := json.NewDecoder(out)
+	// The first, empty message confirms that the child is sandboxed.
 	if answers.Decode(&childResult{}) != nil {
 		err = ErrNoTool
 	}
@@ -150,6 +151,7 @@ func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 	})
 }
 
+// unpack calls member for each file in a compound file, 7z or RAR archive, or for the content of an xz or zstd stream.
 func unpack(data []byte, member func(name string, r io.Reader, err error)) error {
 	const dictionaryMax = 256 << 20
 	in := bytes.NewReader(data)
@@ -169,7 +171,9 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		if err != nil {
 			return err
 		}
-		// ID of the AES coder in the header, which is at the end; the library detects it in a compressed header
+		// Look for the ID of the AES coder in the 7z header. The header is at the end of the file, at 32 plus the
+		// 64-bit offset that is stored at byte 12. If the header is compressed, the library detects the encryption
+		// itself.
 		const aes = "\x24\x06\xf1\x07\x01"
 		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {

@@ -34,6 +34,8 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	for _, dir := range slices.Sorted(maps.Keys(storages)) {
 		known, err := e.readStorage(ctx, storages[dir], depth)
 		_, hasCompObj := storages[dir]["compobj"]
+		// Unknown content is an error in the root storage, and in an object that is embedded in a Word (ObjectPool) or
+		// Excel (MBD) file.
 		if embedded := strings.HasPrefix(dir, "ObjectPool/") ||
 			strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && hasCompObj) {
 			err = ErrFormat
@@ -46,9 +48,12 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	return firstErr
 }
 
+// readStorage identifies the document in a storage by the names of its streams, and reads it. known is false if the
+// content is not recognized. Equations and ActiveX controls count as known, but are not read.
 func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (known bool, err error) {
 	has := func(name string) bool { _, ok := s[name]; return ok }
 	switch {
+	// The number is the header token of an encrypted presentation.
 	case has("encryptedpackage"), has("encryptedsummary"), u32(s["current user"], 12) == 0xf3d1c4df:
 		err = ErrEncrypted
 	case has("worddocument"):
@@ -100,6 +105,7 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 			firstErr = errDamaged
 		case kind == wideText, kind == narrowText:
 			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
+		// Instance 1 is a compressed object. Skip its 4-byte size and the 2-byte zlib header.
 		case kind == object && u16(stream, at)>>4 == 1:
 			firstErr = cmp.Or(firstErr,
 				e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
@@ -131,12 +137,15 @@ const metafileMin = 4 << 10
 // structures differ between formats.
 func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int) (firstErr error) {
 	for at := 0; at+8 < len(stream) && e.bytesLeft >= 0; at++ {
+		// An image record has version 0 in its low four bits, and a type of the form 0xf0xx.
 		if stream[at+3] != 0xf0 || stream[at]&0xf != 0 {
 			continue
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
 		instance := u16(stream, at) >> 4
 		data := sliceFrom(body, 16+16*(instance&1)) // after one or two hashes
+		// kind is the low byte of the record type and the instance. The first list is JPEG, PNG and TIFF, which are
+		// read. The second is EMF, WMF, PICT and DIB, which are reported as unsupported if they are large.
 		switch kind := [2]int{int(stream[at+2]), instance &^ 1}; {
 		case !complete:
 			continue

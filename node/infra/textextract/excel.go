@@ -51,6 +51,8 @@ type xlsBook struct {
 
 // readXLS reads all sheets, including hidden ones, and the comments and text boxes.
 func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
+	// The first record gives its length at offset 2 and the format version at offset 4. Version 0x600 is BIFF8 (Excel
+	// 97).
 	b := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}
 	openSubstreams := 0
 	b.damaged = u16(stream, 0) != xlsBegin
@@ -80,6 +82,7 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 		}
 	}
 	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
+	// The file is also damaged if more than 4096 bytes are left over and they are not all zero padding.
 	if openSubstreams > 0 || b.damaged || slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
 		return errDamaged
 	}
@@ -134,18 +137,21 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		cell.text = doubleValue()
 	case xlsFormula:
 		b.formula = cell
+		// 0xffff marks a result that is not a number. A text result follows in an xlsFormulaText record.
 		if u16(data, 12) != 0xffff {
 			cell.text = doubleValue()
 		}
 	case xlsFormulaText:
 		cell = b.formula
 		cell.text = r.readString(b.unicode)
+	// Each cell is a 2-byte format index and a 4-byte RK number.
 	case xlsShortNumber, xlsShortRow:
 		for at := 4; at+6 <= len(data); at, cell.column = at+6, cell.column+1 {
 			b.cells = append(b.cells, xlsCell{cell.row, cell.column, decodeRKNumber(uint32(u32(data, at+2)))})
 		}
 	case xlsTextBox:
 		if size := u16(data, 10); size > 0 && b.unicode {
+			// The text is in the continuation records.
 			r.parts[0] = nil
 			b.notes.WriteString(r.readCharacters(size, false) + "\n")
 		}
@@ -158,7 +164,8 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	}
 }
 
-// decodeRKNumber decodes the 30-bit RK format, in which most numbers are stored.
+// decodeRKNumber decodes the RK format, in which most numbers are stored. The upper 30 bits are an integer if bit 1 is
+// set, and otherwise the top of a float64. Bit 0 means that the value must be divided by 100.
 func decodeRKNumber(bits uint32) string {
 	n := math.Float64frombits(uint64(bits&^3) << 32)
 	if bits&2 != 0 {
@@ -194,6 +201,8 @@ func (r *xlsRecord) readBytes(size int) (data []byte) {
 	return data
 }
 
+// readString reads a length-prefixed string. A Unicode string has a flags byte, and may be followed by formatting and
+// phonetic data, which are skipped.
 func (r *xlsRecord) readString(unicode bool) string {
 	const wide, phonetic, rich = 1, 4, 8
 	size := u16(r.readBytes(2), 0)

@@ -69,10 +69,12 @@ func formatOf(head []byte) format {
 		return tarFile
 	case hasPrefix(text, "PK\x03\x04", "PK\x05\x06"):
 		return zipFile
+	// RAR, 7z, xz and zstd.
 	case hasPrefix(head, "Rar!\x1a", "7z\xbc\xaf", "\xfd7zXZ", "\x28\xb5\x2f\xfd"):
 		return otherArchive
 	case hasPrefix(text, compoundMagic):
 		return compoundFile
+	// An Excel stream that is not inside a compound file.
 	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
 		return bareWorkbook
 	case hasPrefix(text, "%PDF-"),
@@ -86,6 +88,7 @@ func formatOf(head []byte) format {
 		return imageFile
 	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
+	// Databases, mailboxes, archives and images that may hold personal data but cannot be read.
 	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00",
 		"PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
 		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
@@ -95,11 +98,13 @@ func formatOf(head []byte) format {
 		return utf16Text
 	case !isBinary(head):
 		return textFormat(text)
+	// Programs, sound, video, fonts and icons.
 	case hasPrefix(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75",
 		"wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		hasPrefix(sliceFrom(head, 4), "ftyp"):
 		return nonDocument
-		// also CAD, Office's second copy of a photo, and git packs
+		// More sound and video formats, and also CAD, Office's second copy of a photo, and git packs. A "G" every 188
+		// bytes is an MPEG transport stream.
 	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10",
 		"II\xbc", "PACK\x00"),
 		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):
@@ -164,6 +169,7 @@ func isUTF16(head []byte) bool {
 		switch c := u16(head, i); {
 		case c >= ' ' && c < 0x7f, c == '\t', c == '\r', c == '\n':
 			ascii++
+		// Chinese characters, punctuation and full-width forms count as neither.
 		case c >= 0x4e00 && c < 0xa000, c>>8 == 0x30, c>>8 == 0x20, c>>8 == 0xff:
 		default:
 			other++

@@ -37,7 +37,7 @@ func pageText(words []word) (text string, misread int) {
 			if i > 0 {
 				out = append(out, ' ')
 			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" {
-				// running text that wraps
+				// If an identity card number wraps in running text, remove the line break.
 				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
 					out = out[:len(out)-1]
 				}
@@ -141,7 +141,7 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				continue
 			}
 			var best wrappedNumber
-			filled := true // all lines but the last fill the cell; an identity card may also be broken by hand
+			filled := true // all lines but the last fill the cell; not required of an identity card number, which may be broken by hand
 			for next, at, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
 				next, at = wordBelow(lines, next, at)
 				if next == nil || used[next] || leadingDigits(next.text) == "" {
@@ -178,6 +178,7 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	var fragmentCentres, joinedCentres []float64
 	for _, line := range lines {
 		for _, w := range line {
+			// Collect the numbers that could be part of a wrapped one.
 			if len(w.text) < 11 && leadingDigits(w.text) == w.text ||
 				len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
 				fragmentCentres = append(fragmentCentres, w.centre())
@@ -192,6 +193,7 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	slices.Sort(fragmentCentres)
 	slices.Sort(joinedCentres)
 	return slices.DeleteFunc(wraps, func(w wrappedNumber) bool {
+		// count returns how many of the centres lie in the column of the number's first part.
 		count := func(centres []float64) int {
 			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
 		}

@@ -33,6 +33,7 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		}
 		return charset.NewReaderLabel(label, r)
 	}
+	// Each token has its own size limit, which is larger for the content of a binary element.
 	for open, limit := 0, int64(tokenMax); ctx.Err() == nil; {
 		bytesLeft = limit
 		token, err := in.RawToken()
@@ -83,6 +84,7 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 		case xml.CharData:
 			if inBinary {
 				embeddedErr = cmp.Or(embeddedErr, e.readBase64(ctx, t, depth))
+				// Skip the whitespace that only indents the XML.
 			} else if !bytes.Contains(t, []byte("\n")) || len(bytes.TrimSpace(t)) > 0 {
 				text.add(string(t))
 			}

@@ -41,6 +41,7 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 			if inCode {
 				text = append(text, t...)
 			} else {
+				// B and Q are the operators for Bézier curves in path data.
 				curves += strings.Count(string(t), " B ") + strings.Count(string(t), " Q ")
 			}
 		case xml.EndElement:
@@ -69,6 +70,7 @@ func parseNumberList(list string, limit int) (out []float64) {
 			return out
 		case field == "g":
 			expectCount = true
+		// Skip invalid and implausibly large numbers.
 		case err != nil || math.IsNaN(n) || math.Abs(n) > 1e6:
 		case expectCount:
 			repeat = int(n)
@@ -84,7 +86,8 @@ func parseNumberList(list string, limit int) (out []float64) {
 }
 
 // placeCharacters splits a TextCode into words wherever its character positions jump. One TextCode may hold a whole
-// row, or all lines of a cell.
+// row, or all lines of a cell. object is the enclosing TextObject, whose CTM attribute is the transformation matrix. If
+// it has no Boundary, serial gives the text a line of its own.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
 	numberAttr := func(e xml.StartElement, name string) float64 {
 		return append(parseNumberList(attribute(e, name), 1), 0)[0]

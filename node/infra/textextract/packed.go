@@ -83,6 +83,7 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	if err != nil {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
+	// ZIP method 12 is bzip2.
 	archive.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return slices.Contains(names, f.Name) })
@@ -102,6 +103,7 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	case has("xl/workbook.xml"):
 		firstErr = e.readXLSX(ctx, archive)
 		skip = func(name string) bool { return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml" }
+	// This is a plain archive, not a document, so its XML files are ordinary members.
 	case !has("[Content_Types].xml", "META-INF/manifest.xml"):
 		readXML = nil
 	}
@@ -135,6 +137,7 @@ func odfEncrypted(archive *zip.Reader) bool {
 
 // readZipMember reads one member of a ZIP file. If the file is a document, readXML reads its XML parts.
 func (e *extraction) readZipMember(ctx context.Context, f *zip.File, readXML formatReader, depth int) error {
+	// Bit 0 marks an encrypted member.
 	if f.Flags&1 != 0 {
 		return memberError(f.Name, ErrEncrypted)
 	}

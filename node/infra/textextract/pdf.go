@@ -120,15 +120,15 @@ func hasUsableText(text string) bool {
 	return size >= pageTextMin && garbage*10 < size
 }
 
-// markPictures marks the pages that have an image larger than an official stamp. A repeated image, such as a
-// letterhead, counts once.
+// markPictures sets needsOCR for the pages that have an image larger than an official stamp. A repeated image, such as
+// a letterhead, counts once.
 func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 	const stampInches = 2
 	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
-		// page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio; an inline picture has
-		// no ID
+		// The columns are: page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio. An
+		// inline picture has no ID, and so only 15 columns.
 		f := strings.Fields(line)
 		if len(f) < 15 || f[2] == "smask" {
 			continue
@@ -144,10 +144,11 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 	return err
 }
 
+// unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map.
 var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
-// markUnmapped marks all pages if a font has no character map, because poppler then omits its characters or prints
-// different ones.
+// markUnmapped sets needsOCR for all pages if a font has no character map, because poppler then omits its characters or
+// prints different ones.
 func markUnmapped(ctx context.Context, data []byte, needsOCR []bool) error {
 	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {

@@ -71,6 +71,8 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 	return cmp.Or(e.write(r.text.String()), firstErr)
 }
 
+// readRTFBinary reads an embedded picture or object from its hexadecimal digits. A small picture in an unsupported
+// format is ignored.
 func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
 	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // truncated data fails below
 	if i := bytes.Index(data, []byte(compoundMagic)); kind == "objdata" && i >= 0 {
@@ -158,6 +160,8 @@ func (r *rtfReader) addControlText(word string, n int) {
 	}
 }
 
+// symbol handles a backslash that is followed by a non-letter, such as the hexadecimal escape \'hh, and returns the
+// remaining data.
 func (r *rtfReader) symbol(data []byte) []byte {
 	switch {
 	case hasPrefix(data, "'") && len(data) >= 3:

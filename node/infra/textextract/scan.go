@@ -23,7 +23,9 @@ type ocrResult struct {
 	lines                 int // lines of text that the page seems to have
 }
 
-// isLegible reports whether OCR succeeded. That includes a photograph, which yields almost no characters.
+// isLegible reports whether OCR succeeded: it has at least one confident character for each expected line, and at least
+// half of all characters are confident. The second condition is waived for a photograph, which yields almost no
+// characters.
 func (r ocrResult) isLegible() bool {
 	const noise = 30
 	return r.confident >= r.lines && (r.characters < noise || r.confident*2 >= r.characters)
@@ -57,6 +59,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 				}
 			}
 			r, err := recognise(ctx, result.Page)
+			// A rotation wins if it has more confident characters, unless it is legible only because it found almost
+			// nothing.
 			if turns == 0 || r.confident > best[page].confident && (r.characters >= 30 || !r.isLegible()) {
 				best[page] = r
 			}
@@ -89,6 +93,7 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	const minConfidence = 70
 	mode := "3" // automatic layout analysis
 	if len(page.Lines) > 0 {
+		// The image is already a single column of lines.
 		mode = "6"
 	}
 	table, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c",
@@ -97,12 +102,14 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	var words []word
 	var lastLine string
 	for row := range strings.Lines(string(table)) {
-		// level page block paragraph line word left top width height confidence text
+		// The columns are: level page block paragraph line word left top width height confidence text. Level 5 is a
+		// word.
 		f := strings.Split(strings.TrimRight(row, "\r\n"), "\t")
 		if len(f) < 12 || f[0] != "5" || strings.TrimSpace(f[11]) == "" {
 			continue
 		}
 		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // tesseract prints valid numbers
+		// Offset each page vertically, so that the lines of different pages do not mix.
 		const pageHeight = 1 << 16
 		w := word{f[11], number(6), number(7) + (number(1)-1)*pageHeight, number(6) + number(8), number(7) + number(9) + (number(1)-1)*pageHeight}
 		size := utf8.RuneCountInString(w.text)
@@ -111,6 +118,8 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 			r.confident += size
 		}
 		line := strings.Join(f[1:5], " ")
+		// Join the word to the previous one on its line if they are close, or always if the page was cut into lines.
+		// Keep a space across a wide gap or within a cell.
 		if last := len(words) - 1; line == lastLine &&
 			(len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
 			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) ||
@@ -139,6 +148,7 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	return r, err
 }
 
+// lineAt returns the index of the line in which tesseract saw w.
 func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1,
 		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
@@ -183,6 +193,7 @@ func fixDigits(text string) string {
 			digits++
 		}
 	}
+	// Require at least four digits, and four fifths of the characters to be digits.
 	if digits < 4 || digits*5 < (utf8.RuneCountInString(text)-strings.Count(text, " "))*4 {
 		return text
 	}

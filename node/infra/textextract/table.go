@@ -21,6 +21,7 @@ func cellText(text string) string {
 	words := strings.Fields(text)
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
+		// Keep a space between ASCII words, and between all words of a long text.
 		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) ||
 			i > 0 && len(words) > 2*wrapLinesMax {
 			out.WriteByte(' ') // Chinese wraps without a space, as in the heading 身份/证号
@@ -80,6 +81,7 @@ func joinInCells(text []byte) []byte {
 }
 
 // textBuilder collects the text of a word processor's document: paragraphs, and tables whose cells hold paragraphs.
+// pending is the unfinished paragraph or cell, and done is everything before it.
 type textBuilder struct {
 	done, pending strings.Builder
 }

@@ -34,12 +34,15 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
 	pieceTable, complete := sliceAt(pieceTable, 5, u32(pieceTable, 1))
+	// The piece table holds count+1 character positions of 4 bytes, and then count descriptors of 8 bytes. A descriptor
+	// has the piece's file offset at byte 2.
 	count := (len(pieceTable) - 4) / 12
 	marks := paragraphMarks(main, table)
 	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(main, docCharacters)
 	var text textBuilder
 	for i := range max(count, 0) {
 		at, charBytes := u32(pieceTable, 4*(count+1)+8*i+2), 2
+		// The piece has one byte per character, and its offset is stored doubled.
 		if at&oneByteFlag != 0 {
 			at, charBytes = at&^oneByteFlag/2, 1
 		}
@@ -96,12 +99,16 @@ func paragraphMarks(main, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
 	pageTable, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
 	marks := map[int]paragraphMark{}
+	// The table holds pages+1 file offsets, and then the numbers of the pages with paragraph properties, all of 4
+	// bytes.
 	pages := (len(pageTable) - 4) / 8
 	for i := range max(0, min(pages, len(main)/pageSize)) {
 		page, complete := sliceAt(main, pageSize*(u32(pageTable, 4*(pages+1+i))&0x3fffff), pageSize)
 		if !complete {
 			continue
 		}
+		// A page holds count+1 paragraph offsets and then count entries, each of which begins with half the offset of
+		// its properties. Its last byte is count.
 		count := min(int(page[pageSize-1]), 29)
 		for j := range count {
 			at := 2 * int(page[4*(count+1)+entrySize*j])
@@ -114,6 +121,7 @@ func paragraphMarks(main, table []byte) map[int]paragraphMark {
 			}
 			properties = sliceFrom(properties, 2)
 			switch {
+			// 0x2417 is sprmPFTtp (end of a row), 0x6646 is sprmPHugePapx, and 0x2416 below is sprmPFInTable.
 			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"):
 				// the properties of a wide row are stored elsewhere
 				marks[u32(page, 4*j+4)] = endsRow
