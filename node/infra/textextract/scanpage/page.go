@@ -83,12 +83,12 @@ func nextDirectory(file []byte) bool {
 	if file[0] == 'M' {
 		order = binary.BigEndian
 	}
-	at := int(order.Uint32(file[4:]))
-	at += 2 + 12*int(order.Uint16(file[at:]))
-	if at+4 > len(file) || order.Uint32(file[at:]) == 0 {
+	ifdOffset := int(order.Uint32(file[4:]))
+	ifdOffset += 2 + 12*int(order.Uint16(file[ifdOffset:]))
+	if ifdOffset+4 > len(file) || order.Uint32(file[ifdOffset:]) == 0 {
 		return false
 	}
-	copy(file[4:8], file[at:])
+	copy(file[4:8], file[ifdOffset:])
 	return true
 }
 

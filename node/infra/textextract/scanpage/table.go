@@ -19,10 +19,10 @@ type grid struct {
 // then erases any ruling lines, such as purely horizontal ones, from the page.
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
-	across := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
-	g.markRules(across, g.w, 1)
+	horizontal := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
+	g.markRules(horizontal, g.w, 1)
 	// A stroke of a large character can be as long as a short ruling line, but it meets no other one.
-	down := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
+	vertical := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
 		for i := range r.length {
 			if g.area[r.start+i*g.w] == ruleArea {
 				return false
@@ -30,7 +30,7 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 		}
 		return true
 	})
-	g.markRules(down, 1, g.w)
+	g.markRules(vertical, 1, g.w)
 	rules := 0
 	for _, a := range g.area {
 		if a == ruleArea {
@@ -50,7 +50,7 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 			}
 		}
 	}
-	if cells >= 4 && len(down) > 0 {
+	if cells >= 4 && len(vertical) > 0 {
 		if column, shown := g.stackLines(lines); column != nil {
 			return column, shown
 		}
@@ -73,19 +73,19 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	for line := 1; line < count-1; line++ {
 		start := -1
 		last := 0
-		exact := 0
+		onLine := 0
 		for i := 0; i <= size; i++ {
 			at := line*pitch + i*step
 			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= thin {
 				last = i
 				if start < 0 {
-					start, exact = i, 0
+					start, onLine = i, 0
 				}
 				if g.Pix[at] <= thin {
-					exact++
+					onLine++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
-				if length := last - start + 1; length >= minLength && exact*2 >= length &&
+				if length := last - start + 1; length >= minLength && onLine*2 >= length &&
 					g.isSolid(line*pitch+start*step, length, pitch, step) {
 					found = append(found, run{line*pitch + start*step, length})
 				}
@@ -192,23 +192,23 @@ func (g grid) floodFill(start int) (lines []textLine) {
 
 // stackLines stacks the lines into one image, at the size that OCR reads best. It returns nil if they do not fit in one
 // image.
-func (g grid) stackLines(cuts []textLine) (*image.Gray, []Line) {
+func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
-	heights := make([]int, len(cuts))
-	for i, c := range cuts {
+	heights := make([]int, len(textLines))
+	for i, c := range textLines {
 		heights[i] = c.bands[0].Dy()
 	}
 	slices.Sort(heights)
-	usual := heights[len(heights)/2]
-	scale, size := min(3, max(1, bestHeight/float64(usual))), image.Pt(0, margin)
+	medianHeight := heights[len(heights)/2]
+	scale, size := min(3, max(1, bestHeight/float64(medianHeight))), image.Pt(0, margin)
 	var lines []Line
 	var texts []*image.Gray
-	for _, c := range cuts {
-		c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual })
+	for _, c := range textLines {
+		c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < medianHeight })
 		if len(c.bands) == 0 { // specks
 			continue
 		}
-		text, place := g.joinBands(c, usual*2/3)
+		text, place := g.joinBands(c, medianHeight*2/3)
 		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
 			size.Y+int(scale*float64(text.Rect.Dy())))
 		lines = append(lines, Line{shown, place, c.middle > 0})
