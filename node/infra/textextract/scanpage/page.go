@@ -84,6 +84,7 @@ func nextDirectory(file []byte) bool {
 		order = binary.BigEndian
 	}
 	ifdOffset := int(order.Uint32(file[4:]))
+	// Skip the directory's entry count and its 12-byte entries to reach the offset of the next directory.
 	ifdOffset += 2 + 12*int(order.Uint16(file[ifdOffset:]))
 	if ifdOffset+4 > len(file) || order.Uint32(file[ifdOffset:]) == 0 {
 		return false
@@ -92,6 +93,8 @@ func nextDirectory(file []byte) bool {
 	return true
 }
 
+// prepare scales, rotates, whitens and deskews one image, and rearranges it if it has a ruled table. It returns an
+// empty Page for an icon or a blank page.
 func prepare(picture image.Image, turns int) Page {
 	size := picture.Bounds().Size()
 	if max(size.X, size.Y) < SideMin || min(size.X, size.Y) < 10 {
@@ -252,6 +255,7 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 	rows := make([]int, h+2*w)
 	stride := 1 + len(points)/pointsMax
 	sharpest := 0
+	// try projects the ink along slope. Sharpness is the number of pairs of points that fall into the same row.
 	try := func(slope float64) {
 		clear(rows)
 		sharpness := 0
@@ -267,6 +271,7 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 	for slope := -slopeMax; slope <= slopeMax; slope += 0.002 {
 		try(slope)
 	}
+	// Refine the best slope in smaller steps.
 	for around, step := best, -4.0; step <= 4; step++ {
 		try(around + step*0.0004)
 	}

@@ -139,6 +139,7 @@ func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
 	const textMax = 160 // darker than the remains of a ruling line
 	type row struct{ ink, left, right int }
+	// This is a scanline fill. For each row from top down, rows records the amount and the extent of the ink.
 	id, top := int32(start+1), start/g.w
 	var rows []row
 	for stack := []int{start}; len(stack) > 0; {
@@ -180,6 +181,8 @@ func (g grid) floodFill(start int) (lines []textLine) {
 		}
 	}
 	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
+	// The area is a cell if it has few bands, none wider than half the page, and touches neither the top nor the bottom
+	// of the page.
 	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h &&
 		!slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
 		return []textLine{{bands, id, top + len(rows)/2}}
