@@ -20,19 +20,19 @@ func (h *Host) Enrolment() *wire.Parent {
 		p, err = register.ParentOf(b)
 		return err
 	})
-	first := h.Cred.Member.Parent
+	enrolled := h.Cred.Member.Parent
 	// otherwise the ledger still names a parent that the site has left
-	if p != nil && (h.Cred.Member.Joined == nil || p.Site == first.Site.String()) {
+	if p != nil && (h.Cred.Member.Joined == nil || p.Site == enrolled.Site.String()) {
 		return p
 	}
-	if first == nil {
+	if enrolled == nil {
 		return nil
 	}
-	p = &wire.Parent{Site: first.Site.String(), Since: time.Now().UnixNano()}
-	for i, a := range first.Addrs {
+	p = &wire.Parent{Site: enrolled.Site.String(), Since: time.Now().UnixNano()}
+	for i, a := range enrolled.Addrs {
 		p.Nodes = append(p.Nodes, &wire.NodeAddress{Node: fmt.Sprintf("address-%d", i+1), Address: a})
 	}
-	if f, err := gmcrypto.ParseFingerprint(first.RootFingerprint); err == nil {
+	if f, err := gmcrypto.ParseFingerprint(enrolled.RootFingerprint); err == nil {
 		p.RootFingerprint = f[:]
 	}
 	return p
