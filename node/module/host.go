@@ -44,7 +44,8 @@ type Host struct {
 	Version string
 	Started time.Time
 	Clock   *clockguard.Guard // the time used for expiry; timestamps come from time.Now
-	// command that runs this program as the event store's engine; nil = the node stores no events
+	// Engine is the command line that runs this program as the event store's engine. It is nil if the node stores no
+	// events.
 	Engine     []string
 	Standalone bool // the node is the only one in its process
 	Cred       *enrol.Credentials

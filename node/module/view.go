@@ -21,7 +21,8 @@ func (h *Host) Enrolment() *wire.Parent {
 		return err
 	})
 	enrolled := h.Cred.Member.Parent
-	// otherwise the ledger still names a parent that the site has left
+	// Joined is set if the site joined a parent later. The ledger may then still name a parent that the site has left,
+	// so its record counts only if it agrees with the credentials.
 	if p != nil && (h.Cred.Member.Joined == nil || p.Site == enrolled.Site.String()) {
 		return p
 	}
