@@ -20,7 +20,7 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	var header []string
 	columns := map[string]int{}
 	lines := make([][]string, len(rows))
-	safe := func(cell string) string {
+	escape := func(cell string) string {
 		if onTerminal {
 			return terminal.Clean(cell)
 		}
@@ -28,12 +28,12 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	}
 	for i, row := range rows {
 		err := flatten("", row, func(name, cell string) {
-			at, ok := columns[name]
+			column, ok := columns[name]
 			if !ok {
-				at, columns[name], header = len(header), len(header), append(header, document.EscapeFormula(safe(name)))
+				column, columns[name], header = len(header), len(header), append(header, document.EscapeFormula(escape(name)))
 			}
-			lines[i] = append(lines[i], make([]string, max(0, at+1-len(lines[i])))...)
-			lines[i][at] = safe(cell)
+			lines[i] = append(lines[i], make([]string, max(0, column+1-len(lines[i])))...)
+			lines[i][column] = escape(cell)
 		})
 		if err != nil {
 			return err

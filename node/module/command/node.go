@@ -22,9 +22,9 @@ func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
 		f := NewFlags(e).ForNode()
-		n := min(len(want), 1)
+		argCount := min(len(want), 1)
 		do := declare(f)
-		c, err := f.ParseAndDial(args, n, n, want)
+		c, err := f.ParseAndDial(args, argCount, argCount, want)
 		if err != nil {
 			return err
 		}

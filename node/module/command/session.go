@@ -50,8 +50,8 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		s.stdout = &escapingWriter{out: e.Stdout}
 	}
 	s.stderr = &escapingWriter{out: e.Stderr}
-	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, s: s, terminal: onTerminal, isStdout: true}
-	e.Stderr = &stream{w: e.Stderr, escaped: s.stderr, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
+	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, session: s, terminal: onTerminal, isStdout: true}
+	e.Stderr = &stream{w: e.Stderr, escaped: s.stderr, session: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
 	return e
 }
 
@@ -147,7 +147,7 @@ func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w
 	}
-	return &stream{w: w, s: e.session}
+	return &stream{w: w, session: e.session}
 }
 
 // Interactive reports whether a user can see a prompt and answer it.
@@ -175,19 +175,19 @@ type Word = terminal.Word
 type stream struct {
 	w        io.Writer
 	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged
-	s        *session
+	session  *session
 	terminal bool
 	isStdout bool
 }
 
 func (s *stream) Write(p []byte) (int, error) {
 	if s.isStdout && len(p) > 0 {
-		s.s.wrote.Store(true)
-		if s.s.shaper != nil {
-			return s.s.shaper.Write(p)
+		s.session.wrote.Store(true)
+		if s.session.shaper != nil {
+			return s.session.shaper.Write(p)
 		}
-		if !s.s.json && !s.s.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
-			s.s.showsTime.Store(true)
+		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
+			s.session.showsTime.Store(true)
 		}
 	}
 	if s.escaped != nil {
@@ -198,5 +198,5 @@ func (s *stream) Write(p []byte) (int, error) {
 
 func (s *stream) Unwrap() io.Writer     { return s.w }
 func (s *stream) IsTerminal() bool      { return s.terminal }
-func (s *stream) Printer() i18n.Printer { return s.s.printer() }
-func (s *stream) EmptyTable()           { s.s.empty.Store(true) }
+func (s *stream) Printer() i18n.Printer { return s.session.printer() }
+func (s *stream) EmptyTable()           { s.session.empty.Store(true) }

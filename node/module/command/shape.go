@@ -93,7 +93,7 @@ func (s *shaper) Write(p []byte) (int, error) {
 
 var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", maxBufferedBytes>>20)
 
-func (s *shaper) drain(last bool) error {
+func (s *shaper) drain(atEnd bool) error {
 	for {
 		text := bytes.TrimLeft(s.pending, jsonSpace)
 		if len(text) == 0 {
@@ -105,7 +105,7 @@ func (s *shaper) drain(last bool) error {
 			err = json.NewDecoder(bytes.NewReader(text)).Decode(&value)
 		}
 		switch {
-		case errors.Is(err, io.ErrUnexpectedEOF) && !last:
+		case errors.Is(err, io.ErrUnexpectedEOF) && !atEnd:
 			return nil
 		case err != nil:
 			return s.startPassthrough()

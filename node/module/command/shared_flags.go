@@ -231,13 +231,13 @@ func (f *Flags) Visit(fn func(*flag.Flag)) {
 // WaitFor declares --wait and --timeout. For compatibility, --wait also accepts a duration. The result is the duration
 // given with either flag, ifBare if --wait was given without one, and ifUnset otherwise.
 func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
-	limit, timed := ifUnset, false
+	limit, durationGiven := ifUnset, false
 	setLimit := func(v string) (err error) {
 		limit, err = time.ParseDuration(v)
 		if err != nil {
 			return errors.New("want a time such as 30s or 5m")
 		}
-		timed = true
+		durationGiven = true
 		return nil
 	}
 	f.waitValueOptional = true
@@ -248,7 +248,7 @@ func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
 			return setLimit(v)
 		case v == "false":
 			limit = ifUnset
-		case !timed:
+		case !durationGiven:
 			limit = ifBare
 		}
 		return nil
