@@ -32,6 +32,7 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 			if !ok {
 				column, columns[name], header = len(header), len(header), append(header, document.EscapeFormula(escape(name)))
 			}
+			// Extend the row with empty cells up to this column.
 			lines[i] = append(lines[i], make([]string, max(0, column+1-len(lines[i])))...)
 			lines[i][column] = escape(cell)
 		})
@@ -55,6 +56,8 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	return out.Error()
 }
 
+// flatten calls set for each value in v that is not an object, with its dotted field name. If v itself is not an
+// object, its column is named "value".
 func flatten(name string, v json.RawMessage, set func(name, cell string)) error {
 	if v[0] != '{' {
 		set(cmp.Or(name, "value"), cellOf(v))

@@ -38,6 +38,7 @@ type ConfigFlags struct {
 	Values map[string]string // by key path
 }
 
+// Declare adds a flag for each common configuration key, and --set.
 func (c *ConfigFlags) Declare(f *Flags) {
 	for name, path := range map[string]string{
 		"site":      "site",
@@ -53,6 +54,7 @@ func (c *ConfigFlags) Declare(f *Flags) {
 	c.DeclareSet(f)
 }
 
+// DeclareSet adds only --set KEY=VALUE.
 func (c *ConfigFlags) DeclareSet(f *Flags) {
 	f.Func("set", "sets any key: KEY=VALUE", func(v string) error {
 		path, value, ok := strings.Cut(v, "=")
@@ -97,7 +99,7 @@ func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: s.Values}
 	cfg, err := config.Load(path, overrides)
-	if err != nil { // unknown keys may belong to a newer release
+	if err != nil { // The file may have keys of a newer release. If the data directory's format check fails too, its error is the more useful one.
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
 		}
@@ -118,6 +120,7 @@ func ForNode(name, args string, minArgs, maxArgs int, summary, help string, decl
 		Run: func(ctx context.Context, e Env, given []string) error {
 			f := NewFlags(e).ForNode()
 			do := declare(f)
+			// The usage error names only the required arguments, which come before the first " [".
 			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(args, " [")[0])
 			if err != nil {
 				return err

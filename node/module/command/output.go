@@ -44,6 +44,7 @@ func PrintJSON(w io.Writer, v any) error {
 // PrintAll writes items as one JSON object a line, or as a table.
 func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) error {
 	if *f.JSON {
+		// Each printed object is one row for the -o formats.
 		f.Rows("")
 		for _, item := range items {
 			if err := PrintJSON(f.Env.Stdout, item); err != nil {
@@ -121,7 +122,8 @@ func AlertRow(a api.Alert) []any {
 	}
 }
 
-// AlertHeader names the columns of AlertRow.
+// AlertHeader names the columns of AlertRow. A trailing ">" aligns a column to the right, and "…" lets it be shortened
+// to fit.
 var AlertHeader = []string{
 	"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…",
 }

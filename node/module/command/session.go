@@ -20,7 +20,8 @@ import (
 
 // session is the state shared by all copies of one command's Env. Parsing the flags modifies it.
 type session struct {
-	done       <-chan struct{}
+	done <-chan struct{}
+	// noun is the first word of the command's name. It selects the context for translations.
 	noun       string
 	language   i18n.Language
 	json       bool    // --json, or a machine-readable -o format
@@ -35,7 +36,8 @@ type session struct {
 	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal, because a pipe may carry binary data
 }
 
-// Begin returns the Env in which to run the command with the given listed name. The caller must call End afterwards.
+// Begin returns the Env in which to run a command. name is the command's name as help lists it, such as "alert list".
+// The caller must call End afterwards.
 func (e Env) Begin(ctx context.Context, name string) Env {
 	noun, verb, _ := strings.Cut(name, " ")
 	s := &session{

@@ -93,6 +93,8 @@ func (s *shaper) Write(p []byte) (int, error) {
 
 var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", maxBufferedBytes>>20)
 
+// drain converts the complete JSON values in pending. An incomplete value waits for more input unless atEnd is set. Any
+// other text switches the shaper to passthrough.
 func (s *shaper) drain(atEnd bool) error {
 	for {
 		text := bytes.TrimLeft(s.pending, jsonSpace)
@@ -101,6 +103,7 @@ func (s *shaper) drain(atEnd bool) error {
 		}
 		var value json.RawMessage
 		err := errors.ErrUnsupported
+		// Only an object, an array or null ('n') counts as JSON output.
 		if text[0] == '{' || text[0] == '[' || text[0] == 'n' {
 			err = json.NewDecoder(bytes.NewReader(text)).Decode(&value)
 		}
@@ -128,6 +131,8 @@ func (s *shaper) startPassthrough() error {
 	return err
 }
 
+// addValue adds the rows of one printed value. An array gives a row for each element, null gives none, and any other
+// value is one row.
 func (s *shaper) addValue(v json.RawMessage) error {
 	s.values++
 	if s.shape.member != "" && v[0] == '{' {
@@ -189,6 +194,8 @@ func (s *shaper) flushArrayElements() error {
 	return nil
 }
 
+// finish writes the buffered rows. JSON lines and streams have none, because addRow writes them at once. In the json
+// format, a single row is written without brackets unless the output is a list.
 func (s *shaper) finish() (err error) {
 	switch {
 	case s.format == FormatJSONL || s.shape.stream:

@@ -67,6 +67,7 @@ func (f *Flags) applyFormat() {
 	}
 }
 
+// checkStream marks the output as a stream if a flag named in Stream was given, and rejects CSV for a stream.
 func (f *Flags) checkStream() error {
 	shape := &f.Env.session.shape
 	f.Visit(func(given *flag.Flag) {
@@ -116,6 +117,7 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
+		// skipInVisit shows that this is the common flag, and not the command's own flag of that name.
 		case (name == "o" || name == "output") && f.skipInVisit[name]:
 			_ = f.setFormat(value)
 		}

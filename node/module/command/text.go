@@ -128,6 +128,7 @@ func syntaxError(text []byte, offset int, cause string) error {
 	}
 	r, _ := utf8.DecodeRune(text[offset:])
 	before := bytes.TrimRight(text[:offset], jsonSpace)
+	// Fold drops invisible characters and maps full-width ones to ASCII.
 	folded := document.Fold(string(r))
 	switch {
 	case offset == len(text):
@@ -152,6 +153,7 @@ func syntaxError(text []byte, offset int, cause string) error {
 		cause = fmt.Sprintf("a full-width character (%c); type %s", r, folded)
 	case r >= utf8.RuneSelf:
 		cause = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
+	// These are encoding/json's errors "after object key:value pair" and "after array element".
 	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(cause, "pair") || strings.HasSuffix(cause, "element")):
 		cause = "a comma is missing before this"
 	}
@@ -191,6 +193,7 @@ func checkDuplicateFields(text []byte) error {
 					i++
 				}
 			}
+			// A string is a field name only if a colon follows it.
 			if !bytes.HasPrefix(bytes.TrimLeft(text[i+1:], jsonSpace), []byte(":")) {
 				continue
 			}
