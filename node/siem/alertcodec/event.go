@@ -85,9 +85,9 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 		Src:       src,
 		Dst:       dst,
 	})
-	at := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
-	e.Addr(event.AlertAttacker, at[roles.Attacker])
-	e.Addr(event.AlertVictim, at[roles.Victim])
+	addrBySide := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
+	e.Addr(event.AlertAttacker, addrBySide[roles.Attacker])
+	e.Addr(event.AlertVictim, addrBySide[roles.Victim])
 	e.Str(event.AlertOutcome, string(roles.Outcome))
 	for key, values := range metadata {
 		e.Strs(e.Name("rule.metadata."+key), values)

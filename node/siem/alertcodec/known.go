@@ -30,11 +30,11 @@ type Known struct {
 // end if only that is known. Only the origin can do this, because a private address means something different at every
 // site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
-	named := *a
-	named.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's map is shared by all its alerts
-	maps.Copy(named.Metadata, a.Metadata)
+	labelled := *a
+	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's map is shared by all its alerts
+	maps.Copy(labelled.Metadata, a.Metadata)
 	roles := correlate.RolesOf(a, k.isInside)
-	k.labelRoles(named.Metadata, a, roles)
+	k.labelRoles(labelled.Metadata, a, roles)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
 		end := a.End(side).Addr().Unmap()
@@ -47,7 +47,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 		}
 		for _, l := range [...][2]string{{labelAsset, found.Name}, {labelUnit, found.Unit}, {labelZone, zoneName}} {
 			if l[1] != "" {
-				named.Metadata[l[0]] = []string{l[1]}
+				labelled.Metadata[l[0]] = []string{l[1]}
 			}
 		}
 		break
@@ -56,9 +56,9 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	dst := a.Dst.Addr().Unmap()
 	// no sensor has seen its packets
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
-		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(named.Metadata)
+		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
-	return &named
+	return &labelled
 }
 
 func (k Known) zoneOf(a netip.Addr) string {

@@ -61,7 +61,7 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 
 // isInside reports whether an address belongs to the site: to its home network, its directory or one of its zones.
 func (k Known) isInside(a netip.Addr) bool {
-	if found, place := k.lookup(a); found.Name != "" || found.Unit != "" || place != "" {
+	if found, zoneName := k.lookup(a); found.Name != "" || found.Unit != "" || zoneName != "" {
 		return true
 	}
 	if k.Home == nil {
@@ -89,11 +89,11 @@ func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool)
 		}
 		return r, func(s alert.Side) bool { return slices.Contains(m[labelInside], s.String()) }
 	}
-	guess := func(at netip.Addr) bool {
+	guessInside := func(at netip.Addr) bool {
 		return correlate.Private(at) || at == a.Src.Addr() && len(m[zone.LabelSource]) > 0 ||
 			at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
 	}
-	return correlate.RolesOf(a, guess), func(s alert.Side) bool { return guess(a.End(s).Addr()) }
+	return correlate.RolesOf(a, guessInside), func(s alert.Side) bool { return guessInside(a.End(s).Addr()) }
 }
 
 // SetRoles fills in the roles of an alert from its other fields.
@@ -111,19 +111,19 @@ func SetRoles(out *api.Alert) {
 		Src:       netip.AddrPortFrom(src, out.SrcPort),
 		Dst:       netip.AddrPortFrom(dst, out.DestPort),
 	})
-	at := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
-	out.Attacker = at[r.Attacker]
+	addrBySide := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
+	out.Attacker = addrBySide[r.Attacker]
 	if out.Attacker != "" {
 		out.AttackerInside, out.AttackerAsset = inside(r.Attacker), firstOf(out.Metadata, labelAttackerAsset)
 	}
-	out.Victim = at[r.Victim]
+	out.Victim = addrBySide[r.Victim]
 	if out.Victim != "" {
 		out.VictimInside = inside(r.Victim)
 	}
 	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is
 	// therefore not certain to be the source's.
-	if old := len(out.Metadata[labelVictim]) == 0; out.VictimInside &&
-		(!old || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
+	if fromOlderNode := len(out.Metadata[labelVictim]) == 0; out.VictimInside &&
+		(!fromOlderNode || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
 		out.VictimAsset = out.Asset
 	}
 	out.Outcome, out.SourceInside, out.TargetInside = r.Outcome, inside(alert.SideSource), inside(alert.SideDestination)
