@@ -84,7 +84,8 @@ func AlertRecord(
 	return classOf(a.Level()), r, nil
 }
 
-// compareLabelKeys sorts the origin's labels first, so that a rule with too many labels does not displace them.
+// compareLabelKeys sorts first the labels that the origin site adds ("fengsui_..."), so that a rule with too many
+// labels does not displace them.
 func compareLabelKeys(a, b string) int {
 	switch x, y := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
 	case x == y:

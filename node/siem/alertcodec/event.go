@@ -20,7 +20,8 @@ const KindAlert = "alert"
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
 	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
-	// see api.Alert.When
+	// An alert from a replayed capture is stored at its detection time, and keeps the capture's time as the claimed
+	// time; see api.Alert.When.
 	if a.Detected != 0 &&
 		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) {
 		e.At(event.TimeClaimed, e.When())
@@ -44,6 +45,7 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 		if i == 0 {
 			e.Uint(event.AlertEvents, n)
 		} else {
+			// Further adds another value to the preceding field, which makes it a list.
 			e.Further(strconv.FormatUint(n, 10))
 		}
 	}

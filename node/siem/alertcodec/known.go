@@ -26,9 +26,9 @@ type Known struct {
 	Home   func(netip.Addr) bool // nil means the private addresses
 }
 
-// Label returns a copy of the alert with its roles, and with the asset, unit and zone of its victim, or of the other
-// end if only that is known. Only the origin can do this, because a private address means something different at every
-// site.
+// Label returns a copy of the alert with its roles (which end is the attacker and which the victim), and with the
+// asset, unit and zone of its victim, or of the other end if only that is known. Only the origin site can do this,
+// because a private address means something different at every site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
 	labelled := *a
 	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's map is shared by all its alerts
@@ -54,7 +54,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	}
 	src := a.Src.Addr().Unmap()
 	dst := a.Dst.Addr().Unmap()
-	// no sensor has seen its packets
+	// No sensor has seen the alert's packets and labelled their path between zones, so derive it from the addresses.
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}

@@ -89,6 +89,7 @@ func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 		Count: a.Count, First: timeFromNanos(a.First), Last: timeFromNanos(a.Last), Metadata: labels(a.Metadata),
 		Rule: a.Rule, Entity: a.Entity, Events: a.Events, Line: a.Line,
 	}
+	// Convert back to the scale on which 1 is the worst.
 	out.Level = 5 - int(severity(a))
 	out.Asset, out.Unit, out.Zone = labelValue(a, labelAsset), labelValue(a, labelUnit), labelValue(a, labelZone)
 	if src.IsValid() {

@@ -11,8 +11,9 @@ import (
 	"fengsui/node/api"
 )
 
-// These are the metadata keys under which the origin records an alert's roles. Values name a side, src_ip or dest_ip,
-// and never repeat an address, so omitting the addresses leaves none in the metadata.
+// These are the metadata keys under which the origin site records an alert's roles: its attacker, victim and outcome.
+// Values name a side, src_ip or dest_ip, and never repeat an address, so omitting the addresses leaves none in the
+// metadata.
 const (
 	labelVictim   = "fengsui_victim" // a side or "unknown"; older nodes omit it
 	labelAttacker = "fengsui_attacker"
