@@ -65,7 +65,7 @@ type Mirror struct {
 	checked  atomic.Uint64 // how many of them have completed
 
 	mu         sync.Mutex
-	at         records.Position // everything before is in the store
+	position   records.Position // everything before is in the store
 	generation uint64           // of the engine that holds them
 	advanced   chan struct{}    // closed and replaced when at changes
 	lastError  string           // the last error that was logged
@@ -106,7 +106,7 @@ func (m *Mirror) Run(ctx context.Context) error {
 // follow copies alerts until the engine's generation changes or a recheck is requested.
 func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	rechecks := m.rechecks.Load()
-	from, known, err := m.findStart(ctx)
+	from, storedUpTo, err := m.findStart(ctx)
 	if err != nil {
 		return err
 	}
@@ -116,12 +116,12 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	var b, missing event.Batch
 	for m.store.Generation(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
 		changed := m.ledger.Watch()
-		next, end, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
+		next, atEnd, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
 			return err
 		}
 		send := &b
-		if from[0] < known[0] || from[1] < known[1] {
+		if from[0] < storedUpTo[0] || from[1] < storedUpTo[1] {
 			if err := m.findMissing(ctx, &b, &missing); err != nil {
 				return err
 			}
@@ -134,7 +134,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		}
 		from = next
 		m.setPosition(from, generation)
-		if end {
+		if atEnd {
 			m.checked.Store(rechecks)
 			m.wait(ctx, changed)
 		}
@@ -171,8 +171,8 @@ func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
 func (m *Mirror) setPosition(at records.Position, generation uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.at != at || m.generation != generation {
-		m.at, m.generation = at, generation
+	if m.position != at || m.generation != generation {
+		m.position, m.generation = at, generation
 		close(m.advanced)
 		m.advanced = make(chan struct{})
 	}
@@ -180,33 +180,33 @@ func (m *Mirror) setPosition(at records.Position, generation uint64) {
 
 // findStart returns where to begin, and up to where the store may already have alerts. A store that is ahead of the
 // ledger was filled from another ledger, and then every alert is checked.
-func (m *Mirror) findStart(ctx context.Context) (from, known records.Position, err error) {
+func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Position, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
-		return from, known, err
+		return from, storedUpTo, err
 	}
 	end, err := m.ledger.EndPosition()
 	if err != nil {
-		return from, known, err
+		return from, storedUpTo, err
 	}
 	from = records.Position{1, 1}
-	known = records.Position{1, 1}
+	storedUpTo = records.Position{1, 1}
 	q := victorialogs.Query{
 		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
 			alertcodec.KindAlert, event.Node, m.node),
 	}
 	err = m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
 		n, err := strconv.ParseUint(r.Get("m"), 10, 64)
-		known.AdvancePast(n)
+		storedUpTo.AdvancePast(n)
 		return err
 	})
 	for i := range from {
-		if known[i] > end[i] {
-			known[i] = end[i]
-		} else if known[i] > overlapAlerts {
-			from[i] = known[i] - overlapAlerts
+		if storedUpTo[i] > end[i] {
+			storedUpTo[i] = end[i]
+		} else if storedUpTo[i] > overlapAlerts {
+			from[i] = storedUpTo[i] - overlapAlerts
 		}
 	}
-	return from, known, err
+	return from, storedUpTo, err
 }
 
 // findMissing fills missing with the alerts of b that the store lacks.
@@ -249,7 +249,7 @@ func (m *Mirror) Current(ctx context.Context) bool {
 	want, err := m.ledger.EndPosition()
 	for err == nil {
 		m.mu.Lock()
-		at := m.at
+		at := m.position
 		generation := m.generation
 		moved := m.advanced
 		m.mu.Unlock()
