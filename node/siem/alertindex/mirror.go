@@ -32,7 +32,8 @@ const (
 	catchUpTimeout = 500 * time.Millisecond
 )
 
-// Ledger is the source of alerts.
+// Ledger is the source of alerts: the site's replicated state. It keeps urgent and other alerts in two journals, so a
+// records.Position is a pair of positions, each starting at 1.
 type Ledger interface {
 	Numbered(
 		ctx context.Context, from records.Position, b *event.Batch, limit int,
@@ -67,7 +68,7 @@ type Mirror struct {
 	mu         sync.Mutex
 	position   records.Position // everything before is in the store
 	generation uint64           // of the engine that holds them
-	advanced   chan struct{}    // closed and replaced when at changes
+	advanced   chan struct{}    // closed and replaced when position changes
 	lastError  string           // the last error that was logged
 }
 
@@ -110,6 +111,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	if err != nil {
 		return err
 	}
+	// A recheck starts at the beginning of both journals.
 	if rechecks != m.checked.Load() {
 		from = records.Position{1, 1}
 	}
@@ -121,6 +123,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 			return err
 		}
 		send := &b
+		// The store may already have some of these alerts, so send only the missing ones.
 		if from[0] < storedUpTo[0] || from[1] < storedUpTo[1] {
 			if err := m.findMissing(ctx, &b, &missing); err != nil {
 				return err
