@@ -160,9 +160,9 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
 	}
-	size, threshold := 1, m.NameAbove
+	batchSize, threshold := 1, m.NameAbove
 	if batches {
-		size = dnswatch.Batch
+		batchSize = dnswatch.Batch
 		threshold = m.BatchAbove
 	}
 	var v Verdict
@@ -173,9 +173,9 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		}
 		name := dnswatch.Split(columns[0])
 		v.Name = cmp.Or(v.Name, columns[0])
-		v.Score = v.Score + m.ScoreName(name)/float64(size)
+		v.Score = v.Score + m.ScoreName(name)/float64(batchSize)
 		rest = rest + 1
-		if rest < size {
+		if rest < batchSize {
 			continue
 		}
 		v.Generated = v.Score > threshold
