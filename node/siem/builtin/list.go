@@ -35,19 +35,19 @@ func (s *Service) list(chosen builtin.Switches) api.Builtin {
 		Detections: []api.BuiltinDetection{},
 	}
 	for _, d := range catalog.Detections() {
-		one := describe(docs, &d)
+		described := describe(docs, &d)
 		if _, selected := chosen.Lookup(&d); selected {
-			out.Detections = append(out.Detections, one)
+			out.Detections = append(out.Detections, described)
 		}
 		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool {
-			return g.Part == one.Part && g.Category == one.Category
+			return g.Part == described.Part && g.Category == described.Category
 		})
 		if i < 0 {
 			i = len(out.Groups)
-			out.Groups = append(out.Groups, api.BuiltinGroup{Part: one.Part, Category: one.Category})
+			out.Groups = append(out.Groups, api.BuiltinGroup{Part: described.Part, Category: described.Category})
 		}
 		out.Groups[i].Total++
-		if one.On {
+		if described.On {
 			out.Groups[i].On++
 		}
 	}

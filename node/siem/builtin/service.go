@@ -85,17 +85,17 @@ func badRequest(err error) error {
 
 // Build implements policy.Builder.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	var read []document
+	var parsed []document
 	refused := map[policy.Key]string{}
 	for _, d := range docs {
 		list, err := builtin.ParseSwitches(string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
 		} else if d.Name != NameSite || d.Key == s.key(NameSite) {
-			read = append(read, document{d.Key, d.Version, list})
+			parsed = append(parsed, document{d.Key, d.Version, list})
 		}
 	}
-	return func(context.Context) (int, error) { return s.install(read) }, refused
+	return func(context.Context) (int, error) { return s.install(parsed) }, refused
 }
 
 func (s *Service) install(docs []document) (running int, err error) {
