@@ -65,6 +65,7 @@ func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
 	return describe(docs, &d), nil
 }
 
+// describe converts a detection to its API form, with its state under the policies in force.
 func describe(docs []document, d *builtin.Detection) api.BuiltinDetection {
 	out := api.BuiltinDetection{
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,

@@ -155,6 +155,8 @@ func (s *Service) State() string {
 	return state(docs)
 }
 
+// state returns api.BuiltinOffered until some policy has switched a detection on, or all of them off. After that it
+// reports whether any detection runs.
 func state(docs []document) string {
 	decided := slices.ContainsFunc(docs, func(d document) bool {
 		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })
