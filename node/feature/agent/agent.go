@@ -92,13 +92,13 @@ func forwardInputs(
 		return err
 	}
 	return collector.New(collector.Config{
-		Inputs:  inputs,
-		Journal: to,
-		Packs:   normalize.NewPacks(noPacks),
-		Dir:     filepath.Join(dataDir, "positions"),
-		Kept:    maxLogAge,
-		Logger:  log,
-		Forward: true,
+		Inputs:    inputs,
+		Journal:   to,
+		Packs:     normalize.NewPacks(noPacks),
+		Dir:       filepath.Join(dataDir, "positions"),
+		Retention: maxLogAge,
+		Logger:    log,
+		Forward:   true,
 	}).Run(ctx)
 }
 

@@ -39,11 +39,11 @@ type worker struct {
 }
 
 func newWorker(c *Collector, blocking bool) *worker {
-	d := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.memory)}
+	w := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.memory)}
 	if c.cfg.NewEvaluator != nil {
-		d.evaluator = c.cfg.NewEvaluator()
+		w.evaluator = c.cfg.NewEvaluator()
 	}
-	return d
+	return w
 }
 
 // processLine parses a line into an event and adds it to the batch.
@@ -130,15 +130,15 @@ func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 
 // isPlausible reports whether a sender's time can be kept. After a jump of this node's clock, the time that the node
 // expected counts too.
-func (c *Collector) isPlausible(claimed, now time.Time) bool {
-	if logs.Plausible(claimed, now.Add(day-c.cfg.Kept), now) {
+func (c *Collector) isPlausible(logTime, now time.Time) bool {
+	if logs.Plausible(logTime, now.Add(day-c.cfg.Retention), now) {
 		return true
 	}
 	if c.cfg.Clock.Trusted() {
 		return false
 	}
 	expected := c.cfg.Clock.Status().Expected
-	return logs.Plausible(claimed, expected.Add(day-c.cfg.Kept), expected)
+	return logs.Plausible(logTime, expected.Add(day-c.cfg.Retention), expected)
 }
 
 // add completes an event's metadata and adds it to the batch.

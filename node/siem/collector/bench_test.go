@@ -104,7 +104,7 @@ func BenchmarkSyslogToJournal(b *testing.B) {
 	var hits sync.Map
 	c := New(Config{
 		Inputs:  []Input{{Name: "in", Kind: "syslog", Run: &syslog.Config{Listen: addr, Protocol: syslog.TCP}}},
-		Journal: store, Packs: normalize.NewPacks(set), Kept: 184 * day, Logger: slog.New(slog.DiscardHandler),
+		Journal: store, Packs: normalize.NewPacks(set), Retention: 184 * day, Logger: slog.New(slog.DiscardHandler),
 		NewEvaluator: func() Evaluator { return hitter{rules.NewEvaluator(), &hits} },
 	})
 	ctx, cancel := context.WithCancel(context.Background())

@@ -16,7 +16,7 @@ import (
 // runState holds the context and task group in which inputs are started while Run is active.
 type runState struct {
 	ctx                 context.Context
-	all                 *task.Group
+	tasks               *task.Group
 	housekeepingStarted bool
 }
 
@@ -77,12 +77,12 @@ func (c *Collector) startLocked(in *input) {
 	r := c.running
 	if !r.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
 		r.housekeepingStarted = true
-		r.all.Go(func() { c.runHousekeeping(r.ctx) })
+		r.tasks.Go(func() { c.runHousekeeping(r.ctx) })
 	}
 	ctx, cancel := context.WithCancel(r.ctx)
 	ended := make(chan struct{})
 	in.cancel, in.ended = cancel, ended
-	r.all.Go(func() {
+	r.tasks.Go(func() {
 		defer close(ended)
 		defer cancel()
 		in.run(ctx)

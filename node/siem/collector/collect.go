@@ -44,7 +44,7 @@ type Config struct {
 	Silent       func(s Silence)             // called once when a sender has stopped sending
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
 	Dir          string                      // directory of the read positions
-	Kept         time.Duration               // retention of logs; older timestamps are not trusted
+	Retention    time.Duration               // retention of logs; older timestamps are not trusted
 	Clock        *clockguard.Guard           // optional
 	Logger       *slog.Logger
 	Forward      bool // do not parse lines; an agent leaves that to its node
@@ -134,16 +134,16 @@ func (c *Collector) Run(ctx context.Context) error {
 	drainCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	c.ctx = drainCtx
-	all := task.Group{Stop: cancel}
-	c.setRunning(&runState{ctx: ctx, all: &all})
+	tasks := task.Group{Stop: cancel}
+	c.setRunning(&runState{ctx: ctx, tasks: &tasks})
 	if c.positionsExpire() {
-		all.Go(func() { c.agePositions(ctx) })
+		tasks.Go(func() { c.agePositions(ctx) })
 	}
 	<-ctx.Done()
 	c.setRunning(nil)
 	timer := time.AfterFunc(shutdownGracePeriod, stop)
 	defer timer.Stop()
-	all.Wait()
+	tasks.Wait()
 	c.saveLayouts()
 	c.saveOwners()
 	errs := []error{c.flushFragments(time.Now()), c.flushBatches(0)}
@@ -158,10 +158,10 @@ const shutdownGracePeriod = 10 * time.Second
 func (c *Collector) runHousekeeping(ctx context.Context) {
 	batches := time.NewTicker(maxBatchAge)
 	silence := time.NewTicker(silenceCheckInterval)
-	forget := time.NewTicker(day)
+	decay := time.NewTicker(day)
 	defer batches.Stop()
 	defer silence.Stop()
-	defer forget.Stop()
+	defer decay.Stop()
 	for {
 		select {
 		case <-ctx.Done():
@@ -175,7 +175,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			c.checkSilentSenders(now)
 			c.saveLayouts() // covers senders that get no acknowledgements
 			c.saveOwners()
-		case <-forget.C:
+		case <-decay.C:
 			c.eachSender(func(s *logs.Sender) { s.Forget() })
 		}
 	}
@@ -186,14 +186,14 @@ func (c *Collector) flushBatches(age time.Duration) error {
 	var errs []error
 	now := time.Now().UnixNano()
 	for _, workers := range [][]*worker{c.blockingWorkers, c.droppingWorkers} {
-		for _, d := range workers {
-			if !d.mu.TryLock() { // the worker is in use, so its batch is still filling
+		for _, w := range workers {
+			if !w.mu.TryLock() { // the worker is in use, so its batch is still filling
 				if age > 0 {
 					continue
 				}
-				d.mu.Lock()
+				w.mu.Lock()
 			}
-			errs = append(errs, d.flushAndUnlock(now-int64(age)))
+			errs = append(errs, w.flushAndUnlock(now-int64(age)))
 		}
 	}
 	return errors.Join(errs...)
@@ -218,12 +218,12 @@ const silencesMax = 16
 // checkSilentSenders forgets senders that have gone silent, and reports them.
 func (c *Collector) checkSilentSenders(now time.Time) {
 	for _, in := range c.list() {
-		missed := in.forgetSilent(now)
-		if more := len(missed) - silencesMax; more > 0 {
-			missed = missed[:silencesMax]
-			missed[silencesMax-1].Others = more
+		silences := in.forgetSilent(now)
+		if more := len(silences) - silencesMax; more > 0 {
+			silences = silences[:silencesMax]
+			silences[silencesMax-1].Others = more
 		}
-		for _, s := range missed {
+		for _, s := range silences {
 			if c.cfg.Silent != nil {
 				c.cfg.Silent(s)
 			}

@@ -97,7 +97,7 @@ func collector(m *memory, run func(ctx context.Context, in logs.Intake) error) *
 	return New(Config{
 		Packs:   normalize.NewPacks(set),
 		Inputs:  []Input{{Name: "in", Kind: "syslog", Unit: "水务局", Run: script{run: run}}},
-		Journal: m, Kept: 184 * day, Logger: slog.New(slog.DiscardHandler),
+		Journal: m, Retention: 184 * day, Logger: slog.New(slog.DiscardHandler),
 	})
 }
 

@@ -129,10 +129,10 @@ func (in *input) clearFailure() {
 }
 
 // Standby implements failover.Standby.
-func (in *input) Standby(waits bool) {
+func (in *input) Standby(standby bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if waits {
+	if standby {
 		in.state = StateStandby
 		in.err = nil
 		in.unreadable = nil
@@ -177,7 +177,7 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 }
 
 // forgetSilent drops the silent senders, and returns those that were expected to keep sending, the busiest first.
-func (in *input) forgetSilent(now time.Time) (missed []Silence) {
+func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool {
@@ -189,21 +189,21 @@ func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 			continue
 		}
 		expected := s.Expected()
-		was := s.Leave()
+		status := s.Leave()
 		delete(in.senders, key)
-		in.forgotten.Add(was)
+		in.forgotten.Add(status)
 		if expected {
-			missed = append(missed, Silence{From: s, Since: since, lines: was.Lines})
-			in.silent = append(in.silent, was)
+			silences = append(silences, Silence{From: s, Since: since, lines: status.Lines})
+			in.silent = append(in.silent, status)
 		}
 	}
 	// so that spoofed addresses cannot displace a real device
 	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
 	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
-	slices.SortFunc(missed, func(a, b Silence) int {
+	slices.SortFunc(silences, func(a, b Silence) int {
 		return cmp.Or(cmp.Compare(b.lines, a.lines), cmp.Compare(a.From.Name, b.From.Name))
 	})
-	return missed
+	return silences
 }
 
 // restoreSender re-registers a forgotten sender that is sending again through a retained reference, such as that of a
@@ -304,16 +304,16 @@ func (c *Collector) Status() []Status {
 			Unreadable: in.unreadable,
 		}
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
-			was := in.forgotten
-			was.Input = in.Name
-			was.Kind = in.Kind
-			was.Name = Gone
-			was.Faults = slices.Clone(was.Faults)
-			s.Senders = append(s.Senders, was)
+			status := in.forgotten
+			status.Input = in.Name
+			status.Kind = in.Kind
+			status.Name = Gone
+			status.Faults = slices.Clone(status.Faults)
+			s.Senders = append(s.Senders, status)
 		}
-		for _, was := range in.silent {
-			if in.senders[was.Name] == nil {
-				s.Silent = append(s.Silent, was)
+		for _, status := range in.silent {
+			if in.senders[status.Name] == nil {
+				s.Silent = append(s.Silent, status)
 			}
 		}
 		in.mu.Unlock()

@@ -28,15 +28,15 @@ func (l *lastLines) add(e *event.Event) {
 
 // tally counts the events of one input in a batch.
 type tally struct {
-	name  string
-	input *input // nil if the input was removed
-	left  int
+	name      string
+	input     *input // nil if the input was removed
+	remaining int
 }
 
 // keepLast copies the last events of each input out of the batch. That is much cheaper than copying every line.
 func (w *worker) keepLast() {
 	w.tally = w.tally[:0]
-	of := func(name string) *tally {
+	tallyOf := func(name string) *tally {
 		for i := range w.tally {
 			if w.tally[i].name == name {
 				return &w.tally[i]
@@ -46,13 +46,13 @@ func (w *worker) keepLast() {
 		return &w.tally[len(w.tally)-1]
 	}
 	for _, from := range w.senders {
-		of(from.Input).left++
+		tallyOf(from.Input).remaining++
 	}
 	var e event.Event
 	for i, from := range w.senders {
-		t := of(from.Input)
-		t.left--
-		if t.left < recentLinesMax && t.input != nil {
+		t := tallyOf(from.Input)
+		t.remaining--
+		if t.remaining < recentLinesMax && t.input != nil {
 			w.batch.Event(i, &e)
 			t.input.last.add(&e)
 		}
@@ -74,11 +74,11 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 		if kept.Len() == 0 {
 			continue
 		}
-		var own event.Batch
+		var detached event.Batch
 		e := &event.Event{}
 		kept.Event(0, e)
-		own.Add(e)
-		own.Event(0, e)
+		detached.Add(e)
+		detached.Event(0, e)
 		out = append(out, e)
 	}
 	// workers flush in any order

@@ -15,7 +15,7 @@ import (
 func TestW3CColumnsSurviveACrash(t *testing.T) {
 	m := &memory{}
 	cfg := collector(m, nil).cfg
-	cfg.Dir, cfg.Kept = filepath.Join(t.TempDir(), "positions"), 50*365*day
+	cfg.Dir, cfg.Retention = filepath.Join(t.TempDir(), "positions"), 50*365*day
 	ship := func(file, line string, wants ...string) { // each line finds a new collector
 		t.Helper()
 		c := New(cfg)

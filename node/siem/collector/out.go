@@ -24,8 +24,8 @@ type lineWriter struct {
 // before the first line. batch counts from 1; 0 means that nothing was written.
 type pendingBatch struct{ batch, lost uint64 }
 
-func (c *Collector) open(onFull logs.Full, home int) *lineWriter {
-	o := &lineWriter{c: c, onFull: onFull, workers: c.blockingWorkers, lastWorker: home}
+func (c *Collector) open(onFull logs.Full, firstWorker int) *lineWriter {
+	o := &lineWriter{c: c, onFull: onFull, workers: c.blockingWorkers, lastWorker: firstWorker}
 	if onFull == logs.Shed {
 		o.workers = c.droppingWorkers
 	}
@@ -107,11 +107,11 @@ func (w *lineWriter) withWorker(work func(*worker) error) error {
 	}
 	d := w.lockWorker()
 	defer d.mu.Unlock()
-	g := &w.pending[w.lastWorker]
-	if g.batch == 0 {
-		g.lost = d.lostBatches
+	pending := &w.pending[w.lastWorker]
+	if pending.batch == 0 {
+		pending.lost = d.lostBatches
 	}
-	g.batch = d.batchCount + 1
+	pending.batch = d.batchCount + 1
 	return work(d)
 }
 
@@ -127,12 +127,12 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	}
 	wrote := false
 	for i, d := range w.workers {
-		g := w.pending[i]
-		if g.batch == 0 {
+		pending := w.pending[i]
+		if pending.batch == 0 {
 			continue
 		}
 		wrote, w.pending[i] = true, pendingBatch{}
-		if err := d.flushPending(g); err != nil {
+		if err := d.flushPending(pending); err != nil {
 			return err
 		}
 	}
@@ -145,15 +145,15 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 
 // flushPending ensures that the journal has the lines that g records. It returns an error if any of them may have been
 // lost.
-func (w *worker) flushPending(g pendingBatch) error {
+func (w *worker) flushPending(pending pendingBatch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if g.batch == w.batchCount+1 && w.batch.Len() > 0 {
+	if pending.batch == w.batchCount+1 && w.batch.Len() > 0 {
 		if err := w.flushBatch(); err != nil {
 			return err
 		}
 	}
-	if w.lostBatches != g.lost {
+	if w.lostBatches != pending.lost {
 		return logs.ErrFull
 	}
 	return nil

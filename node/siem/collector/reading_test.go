@@ -17,7 +17,7 @@ const guess = "Failed password for root from 203.0.113.8 port 50122 ssh2"
 func TestLinesInWrappersAndEncodings(t *testing.T) {
 	m := &memory{}
 	c, n := collector(m, nil), 0
-	c.cfg.Kept = 50 * 365 * day
+	c.cfg.Retention = 50 * 365 * day
 	f := func(want string, lines ...string) {
 		t.Helper()
 		n++

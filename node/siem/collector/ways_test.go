@@ -77,13 +77,13 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 	way := func(kind string, in logs.Input, forward bool, send func(at string)) []*event.Event {
 		m := &memory{}
 		c := New(Config{
-			Packs:   packs,
-			Inputs:  []Input{{Name: "in", Kind: kind, Run: in}},
-			Journal: m,
-			Kept:    50 * 365 * day,
-			Dir:     t.TempDir(),
-			Forward: forward,
-			Logger:  slog.New(slog.DiscardHandler),
+			Packs:     packs,
+			Inputs:    []Input{{Name: "in", Kind: kind, Run: in}},
+			Journal:   m,
+			Retention: 50 * 365 * day,
+			Dir:       t.TempDir(),
+			Forward:   forward,
+			Logger:    slog.New(slog.DiscardHandler),
 		})
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		done, tick := make(chan error, 1), time.NewTicker(2*time.Millisecond)

@@ -44,7 +44,7 @@ func (m *Module) openLogs() error {
 		Journal:      m.events.Logs(),
 		Packs:        m.Packs.Packs,
 		Dir:          filepath.Join(m.Config.Data, positionsDir),
-		Kept:         time.Duration(m.Config.History.Days) * 24 * time.Hour,
+		Retention:    time.Duration(m.Config.History.Days) * 24 * time.Hour,
 		Silent:       m.senderSilent,
 		NewEvaluator: m.NewLogEvaluator,
 		Logger:       m.Log.With("part", "logs"),
