@@ -128,8 +128,8 @@ func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 	return w.add(from, now)
 }
 
-// isPlausible reports whether a sender's time can be kept. After a jump of this node's clock, the time that the node
-// expected counts too.
+// isPlausible reports whether a log's own timestamp can be kept. It must be at least a day inside the retention period.
+// After a jump of this node's clock, it is also checked against the time that the node expected.
 func (c *Collector) isPlausible(logTime, now time.Time) bool {
 	if logs.Plausible(logTime, now.Add(day-c.cfg.Retention), now) {
 		return true
@@ -241,6 +241,7 @@ func (w *worker) appendToJournal() error {
 		}
 		return nil
 	}
+	// Try once without waiting, so that the worker counts as waiting only if the journal is full.
 	if j.Append(w.c.canceledCtx, &w.batch) == nil {
 		return nil
 	}

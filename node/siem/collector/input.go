@@ -169,6 +169,7 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 		}
 		in.senders[name] = s
 		if name == overflowSender {
+			// The shared overflow sender is never reported as silent.
 			s.Ends()
 		}
 	}
@@ -197,7 +198,7 @@ func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 			in.silent = append(in.silent, status)
 		}
 	}
-	// so that spoofed addresses cannot displace a real device
+	// Keep the busiest senders, so that spoofed addresses cannot displace a real device.
 	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
 	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
 	slices.SortFunc(silences, func(a, b Silence) int {
@@ -235,7 +236,7 @@ func (in *input) positionFile(key string) string {
 	return filepath.Join(in.c.cfg.Dir, hex.EncodeToString(sum[:16]))
 }
 
-// Position implements logs.Intake.
+// Position implements logs.Intake. It loads the read position saved under key, or returns nil if there is none.
 func (in *input) Position(key string) ([]byte, error) {
 	b, err := os.ReadFile(in.positionFile(key))
 	if errors.Is(err, os.ErrNotExist) {
@@ -248,7 +249,7 @@ func (in *input) Position(key string) ([]byte, error) {
 	return b, nil
 }
 
-// Keep implements logs.Intake.
+// Keep implements logs.Intake. It saves a read position under key.
 func (in *input) Keep(key string, position []byte) error {
 	if err := durable.EnsureDir(in.c.cfg.Dir, 0o700); err != nil {
 		return err

@@ -74,6 +74,7 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 		if kept.Len() == 0 {
 			continue
 		}
+		// Copy the event into a new batch, because the ring's memory is reused.
 		var detached event.Batch
 		e := &event.Event{}
 		kept.Event(0, e)

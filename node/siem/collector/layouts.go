@@ -11,8 +11,8 @@ import (
 	"fengsui/federation/durable"
 )
 
-// layoutsFile is in the directory of the positions. It holds the #Fields lines of W3C logs, which agents and shippers
-// do not send a second time.
+// layoutsFile is stored beside the inputs' read positions. It holds the column layouts (#Fields lines) of W3C logs,
+// which agents and shippers do not send a second time.
 const layoutsFile = "w3c-layouts.json"
 
 // layoutSaver tracks how many changes of the layouts are on disk.

@@ -101,6 +101,7 @@ func (c *Collector) flushFragments(cutoff time.Time) error {
 	})
 }
 
+// withWorker runs work with a locked worker, and records that worker's current batch so that Commit can flush it.
 func (w *lineWriter) withWorker(work func(*worker) error) error {
 	if w.onFull == logs.Refuse && w.c.waiting.Load() > 0 {
 		return logs.ErrFull
@@ -143,8 +144,8 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	return w.c.cfg.Journal.Commit(ctx)
 }
 
-// flushPending ensures that the journal has the lines that g records. It returns an error if any of them may have been
-// lost.
+// flushPending ensures that the journal has the lines that pending records. It returns an error if any of them may have
+// been lost.
 func (w *worker) flushPending(pending pendingBatch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()

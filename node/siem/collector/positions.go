@@ -15,8 +15,9 @@ import (
 	"fengsui/federation/task"
 )
 
-// ownersFile maps inputs to their position files, whose names are digests and do not reveal the input. It is in the
-// same directory. A position that it does not list is never deleted.
+// ownersFile maps inputs to their position files, which record how far an input has read. The names of those files are
+// digests and do not reveal the input. ownersFile is in the same directory. A position that it does not list is never
+// deleted.
 const ownersFile = "owners.json"
 
 var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)

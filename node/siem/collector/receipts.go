@@ -16,7 +16,8 @@ type History interface {
 	Since(first uint64, visit func(*event.Event)) error
 }
 
-// tagField holds the tag of a line from a file, in base 36.
+// tagField holds the tag of a line from a file, in base 36. After a crash, an input reads the tags back to learn which
+// of its lines were stored after its last saved position, so that it does not store them twice.
 const tagField = "fengsui.receipt"
 
 func addTag(e *event.Event, from *logs.Sender) {
@@ -39,7 +40,7 @@ func (in *input) withReceipts(ctx context.Context) context.Context {
 // Next implements logs.Receipts.
 func (r receipts) Next() uint64 { return r.in.c.cfg.History.Next() }
 
-// Since implements logs.Receipts.
+// Since implements logs.Receipts. It returns the tags of this input's events from the sequence number point on.
 func (r receipts) Since(point uint64) (tags []uint64, err error) {
 	c := r.in.c
 	if err := c.flushBatches(0); err != nil { // an input that failed may have left lines in a batch
@@ -62,5 +63,5 @@ func (r receipts) Since(point uint64) (tags []uint64, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return tags, c.cfg.Journal.Commit(c.ctx) // the position is about to move past them
+	return tags, c.cfg.Journal.Commit(c.ctx) // the input will skip these lines, so they must be on disk
 }
