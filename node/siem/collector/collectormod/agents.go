@@ -46,7 +46,7 @@ func (a *agentRouter) run(ctx context.Context, handle agent.Handler) error {
 // serve passes one stream to the agent input.
 func (a *agentRouter) serve(ctx context.Context, s *link.Stream) error {
 	a.mu.Lock()
-	handle, input := a.handle, a.ctx
+	handle, inputCtx := a.handle, a.ctx
 	if handle != nil {
 		a.serving.Add(1)
 	}
@@ -55,6 +55,6 @@ func (a *agentRouter) serve(ctx context.Context, s *link.Stream) error {
 		return ErrNoAgents
 	}
 	defer a.serving.Done()
-	defer context.AfterFunc(input, func() { _ = s.Close() })()
+	defer context.AfterFunc(inputCtx, func() { _ = s.Close() })()
 	return handle(ctx, s, s.MarkInvitationVerified)
 }

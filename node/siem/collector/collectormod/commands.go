@@ -16,10 +16,10 @@ import (
 
 // collectionKind holds the differences between the commands for capture sources and those for log inputs.
 type collectionKind struct {
-	word, route string
-	firstArgKey string // the key that the first argument of add sets
-	unit        string
-	list        func(api.Settings) []api.Collected
+	commandName, route string
+	firstArgKey        string // the key that the first argument of add sets
+	unit               string
+	list               func(api.Settings) []api.Collected
 }
 
 func collectCommands() []command.Command {
@@ -196,7 +196,7 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 		}
 	}
 	if found == nil {
-		return api.Problemf(api.CodeNotFound, "see: fengsui "+k.word+" list", "this node has none called %q", f.Args[0])
+		return api.Problemf(api.CodeNotFound, "see: fengsui "+k.commandName+" list", "this node has none called %q", f.Args[0])
 	}
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }
@@ -214,11 +214,11 @@ func (k collectionKind) put(
 			delete(values, key)
 		}
 	}
-	made, err := PutCollected(ctx, c, k.route, name, api.CollectRequest{Settings: values})
+	saved, err := PutCollected(ctx, c, k.route, name, api.CollectRequest{Settings: values})
 	if err != nil {
 		return err
 	}
-	return k.table(f, made)
+	return k.table(f, saved)
 }
 
 func (k collectionKind) remove(ctx context.Context, f *command.Flags, c *api.Client) error {

@@ -96,11 +96,11 @@ func showMasked(e command.Env, in, out *event.Event) error {
 	fields := in.Fields()
 	for i := 0; i < len(fields); i = in.End(i) {
 		name := in.NameOf(&fields[i])
-		if now := out.TextOf(name); fields[i].Name() != event.EventOriginal && now != in.TextOf(name) {
-			if now == "" {
-				now = e.T("(left out)")
+		if masked := out.TextOf(name); fields[i].Name() != event.EventOriginal && masked != in.TextOf(name) {
+			if masked == "" {
+				masked = e.T("(left out)")
 			}
-			rows = append(rows, name, terminal.Clean(now))
+			rows = append(rows, name, terminal.Clean(masked))
 		}
 	}
 	return command.PrintPairs(e.Stdout, rows...)

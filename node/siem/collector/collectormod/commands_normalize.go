@@ -144,14 +144,14 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
 		var line []byte
-		then := time.Time{}
+		cutoff := time.Time{}
 		line, err = in.Next()
 		if err != nil {
-			then = time.Now()
+			cutoff = time.Now()
 		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
 			show(from)
 		}
-		r.Flush(then, time.Now(), &ev, show)
+		r.Flush(cutoff, time.Now(), &ev, show)
 		if _, err := fmt.Fprint(e.Stdout, b.String()); err != nil {
 			return err
 		}
@@ -164,36 +164,36 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 }
 
 // printExplanation writes the steps by which one line was parsed.
-func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
-	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
-	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
+func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *normalize.Explanation, ev *event.Event) {
+	localize.Fprintf(w, "line     %s\n", terminal.Clean(string(line)))
+	localize.Fprintf(w, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
 		orDash(h.PID), command.FormatTime(h.Time))
-	for _, t := range x.Tries {
+	for _, t := range explanation.Tries {
 		verdict := "does not read it"
 		if t.Fits {
 			verdict = "reads it"
 		}
-		localize.Fprintf(b, "pack     %s %s\n", t.Pack, localize.T(b, verdict))
+		localize.Fprintf(w, "pack     %s %s\n", t.Pack, localize.T(w, verdict))
 		for _, s := range t.Steps {
 			switch {
 			case s.Fits:
-				localize.Fprintf(b, "  fits   %s\n", terminal.Clean(localize.Sprintf(b, "%s on %s", s.Reader, s.Slot)))
+				localize.Fprintf(w, "  fits   %s\n", terminal.Clean(localize.Sprintf(w, "%s on %s", s.Reader, s.Slot)))
 			case s.Want != "":
-				localize.Fprintf(b, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(b, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
+				localize.Fprintf(w, "  stops  %s\n",
+					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
 			default:
-				localize.Fprintf(b, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(b, "%s on %s: nothing found", s.Reader, s.Slot)))
+				localize.Fprintf(w, "  stops  %s\n",
+					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", s.Reader, s.Slot)))
 			}
 		}
 		if t.Fits {
-			printSlots(b, "slot", t.Slots)
+			printSlots(w, "slot", t.Slots)
 		}
 	}
-	if x.Fate == normalize.Dropped {
-		localize.Fprintf(b, "dropped  the pack says that nobody needs this line\n")
+	if explanation.Fate == normalize.Dropped {
+		localize.Fprintf(w, "dropped  the pack says that nobody needs this line\n")
 	}
-	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity],
+	localize.Fprintf(w, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity],
 		command.FormatTime(ev.When()))
 	list := ev.Fields()
 	for i := 0; i < len(list); i = ev.End(i) {
@@ -201,12 +201,12 @@ func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Exp
 		for j := i + 1; j < ev.End(i); j++ {
 			value += ", " + string(ev.AppendValue(nil, &list[j]))
 		}
-		localize.Fprintf(b, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
+		localize.Fprintf(w, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
 	}
-	if n := len(x.Tries); n > 0 && x.Tries[n-1].Fits {
-		printSlots(b, "unused", x.Tries[n-1].Unused)
+	if n := len(explanation.Tries); n > 0 && explanation.Tries[n-1].Fits {
+		printSlots(w, "unused", explanation.Tries[n-1].Unused)
 	}
-	fmt.Fprintln(b)
+	fmt.Fprintln(w)
 }
 
 func printSlots(b io.Writer, title string, list []normalize.Slot) {
@@ -254,7 +254,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
-		table.Row(filepath.Base(file), c.Lines, c.Whole, c.Graded, c.Right, c.Expected)
+		table.Row(filepath.Base(file), c.Lines, c.AllFieldsCorrect, c.SeverityCorrect, c.CorrectFields, c.ExpectedFields)
 		total.merge(c)
 	}
 	if *f.JSON {
@@ -262,7 +262,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	} else {
-		table.Row(command.Word("all"), total.Lines, total.Whole, total.Graded, total.Right, total.Expected)
+		table.Row(command.Word("all"), total.Lines, total.AllFieldsCorrect, total.SeverityCorrect, total.CorrectFields, total.ExpectedFields)
 		if err := table.Print(e.Stdout); err != nil {
 			return err
 		}
@@ -270,7 +270,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	}
-	if 10*total.Whole < 9*total.Lines || 10*total.Graded < 9*total.Lines {
+	if 10*total.AllFieldsCorrect < 9*total.Lines || 10*total.SeverityCorrect < 9*total.Lines {
 		return command.Exit(command.ExitFailed)
 	}
 	return nil
@@ -278,29 +278,29 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 
 // sampleCount counts sample lines and their expected fields.
 type sampleCount struct {
-	Lines    int `json:"lines"`
-	Whole    int `json:"whole"`    // lines with all fields correct
-	Graded   int `json:"graded"`   // lines with the correct severity
-	Expected int `json:"expected"` // fields
-	Right    int `json:"right"`
+	Lines            int `json:"lines"`
+	AllFieldsCorrect int `json:"whole"`    // lines with all fields correct
+	SeverityCorrect  int `json:"graded"`   // lines with the correct severity
+	ExpectedFields   int `json:"expected"` // fields
+	CorrectFields    int `json:"right"`
 }
 
 func (c *sampleCount) add(r *sample.Result) {
 	c.merge(sampleCount{1, 0, 0, r.Fields, r.Fields - len(r.Wrong)})
 	if r.Whole() {
-		c.Whole++
+		c.AllFieldsCorrect++
 	}
 	if r.Graded() {
-		c.Graded++
+		c.SeverityCorrect++
 	}
 }
 
 func (c *sampleCount) merge(o sampleCount) {
 	c.Lines += o.Lines
-	c.Whole += o.Whole
-	c.Graded += o.Graded
-	c.Expected += o.Expected
-	c.Right += o.Right
+	c.AllFieldsCorrect += o.AllFieldsCorrect
+	c.SeverityCorrect += o.SeverityCorrect
+	c.ExpectedFields += o.ExpectedFields
+	c.CorrectFields += o.CorrectFields
 }
 
 // printSampleResult writes whether a sample line was parsed as expected, and lists the differences.

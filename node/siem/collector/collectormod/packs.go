@@ -13,7 +13,7 @@ import (
 // from the site's policies. Of several packs with the same name, the last wins.
 type MappingPacks struct {
 	Packs *normalize.Packs
-	own   []normalize.Source // from the configured directory
+	local []normalize.Source // from the configured directory
 }
 
 // OpenPacks compiles this node's local packs. An invalid pack prevents the node from starting, because no other pack
@@ -25,12 +25,12 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 		if err != nil {
 			return nil, err
 		}
-		b.own = more
+		b.local = more
 	}
-	if len(b.own) == 0 { // the built-in packs are compiled when the first input is added
+	if len(b.local) == 0 { // the built-in packs are compiled when the first input is added
 		return b, nil
 	}
-	set, err := normalize.CompileOverBuiltin(b.own)
+	set, err := normalize.CompileOverBuiltin(b.local)
 	if err != nil {
 		return nil, fmt.Errorf("packs: %w", err)
 	}
@@ -42,10 +42,10 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 // together.
 func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	sources := p.own
+	sources := p.local
 	for _, d := range docs {
 		s := normalize.Source{File: d.Name, Text: d.Body}
-		if _, err := normalize.CompileOverBuiltin(append(p.own[:len(p.own):len(p.own)], s)); err != nil {
+		if _, err := normalize.CompileOverBuiltin(append(p.local[:len(p.local):len(p.local)], s)); err != nil {
 			refused[d.Key] = err.Error()
 		}
 		sources = append(sources[:len(sources):len(sources)], s)

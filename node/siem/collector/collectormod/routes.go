@@ -167,7 +167,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 func collectRoutes(
 	s *api.Router,
 	settings settingsPort,
-	tag, path, word, what string,
+	tag, path, idSuffix, noun string,
 	put func(settingsPort, context.Context, api.CollectChange) (api.Collected, error),
 	remove func(settingsPort, context.Context, string) error,
 ) {
@@ -178,23 +178,23 @@ func collectRoutes(
 			Operator:       api.CallerOf(ctx).Local(),
 			CollectRequest: r,
 		})
-		var asked any = r.Settings
+		var audited any = r.Settings
 		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
-			asked = nil
+			audited = nil
 		}
-		return out, auditChange(ctx, s, call, name, asked, err)
+		return out, auditChange(ctx, s, call, name, audited, err)
 	}
 	api.Handle(s, tag, api.Operation{
 		Method:      "POST",
 		Path:        path,
-		ID:          "add-" + word,
+		ID:          "add-" + idSuffix,
 		Need:        user.RightSystem,
 		Status:      201,
-		Summary:     "Add " + what,
+		Summary:     "Add " + noun,
 		Description: text,
 	},
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.Collected, error) {
-			return save(ctx, "add-"+word, "", in.Body)
+			return save(ctx, "add-"+idSuffix, "", in.Body)
 		})
 	type change struct {
 		Name string `path:"name" maxLength:"256"`
@@ -203,22 +203,22 @@ func collectRoutes(
 	api.Handle(s, tag, api.Operation{
 		Method:      "PUT",
 		Path:        path + "/{name}",
-		ID:          "change-" + word,
+		ID:          "change-" + idSuffix,
 		Need:        user.RightSystem,
-		Summary:     "Replace the settings of " + what,
+		Summary:     "Replace the settings of " + noun,
 		Description: text,
 	},
 		func(ctx context.Context, in *change) (api.Collected, error) {
-			return save(ctx, "change-"+word, in.Name, in.Body)
+			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
 		})
 	api.Handle(s, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    path + "/{name}",
-		ID:      "remove-" + word,
+		ID:      "remove-" + idSuffix,
 		Need:    user.RightSystem,
-		Summary: "Remove " + what + "; what it has collected stays",
+		Summary: "Remove " + noun + "; what it has collected stays",
 	},
 		func(ctx context.Context, in *nameInput) (struct{}, error) {
-			return struct{}{}, auditChange(ctx, s, "remove-"+word, in.Name, nil, remove(settings, ctx, in.Name))
+			return struct{}{}, auditChange(ctx, s, "remove-"+idSuffix, in.Name, nil, remove(settings, ctx, in.Name))
 		})
 }

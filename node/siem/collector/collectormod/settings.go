@@ -77,10 +77,10 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 	for _, e := range events {
 		masks.Start(e)
 		seals.Start(e)
-		show := func(name event.Name, text string) string {
+		protect := func(name event.Name, text string) string {
 			return strings.ToValidUTF8(string(seals.Text(nil, name, masks.Text(nil, name, []byte(text)))), "\ufffd")
 		}
-		text := show(event.EventOriginal, e.Text(event.EventOriginal))
+		text := protect(event.EventOriginal, e.Text(event.EventOriginal))
 		if text == "" { // a structured event, such as a flow record
 			text = flowText(e)
 		}
@@ -89,7 +89,7 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 		}
 		out = append(out, LastLine{
 			Time:   time.Unix(0, e.Ingest),
-			Sender: show(event.Sender, e.Text(event.Sender)),
+			Sender: protect(event.Sender, e.Text(event.Sender)),
 			Text:   text,
 		})
 	}
