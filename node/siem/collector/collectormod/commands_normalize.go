@@ -147,6 +147,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		cutoff := time.Time{}
 		line, err = in.Next()
 		if err != nil {
+			// At the end of the input, flush all incomplete entries. Before that, the zero cutoff flushes none.
 			cutoff = time.Now()
 		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
 			show(from)
@@ -270,6 +271,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	}
+	// Fail unless at least 90% of the lines have all fields correct, and 90% have the correct severity.
 	if 10*total.AllFieldsCorrect < 9*total.Lines || 10*total.SeverityCorrect < 9*total.Lines {
 		return command.Exit(command.ExitFailed)
 	}

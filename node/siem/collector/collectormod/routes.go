@@ -164,6 +164,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		})
 }
 
+// collectRoutes registers the routes that add, change and remove either capture sources or log inputs.
 func collectRoutes(
 	s *api.Router,
 	settings settingsPort,

@@ -138,6 +138,7 @@ func (m *Module) senderSilent(s collector.Silence) {
 	}
 }
 
+// InputsStatus returns the state and counters of every input, in the API's form.
 func (m *Module) InputsStatus() []api.InputStatus {
 	out := []api.InputStatus{}
 	for _, in := range m.svc.Status() {

@@ -111,6 +111,7 @@ func (p settingsPort) Setup() (api.Setup, error) {
 	if err != nil {
 		return api.Setup{}, err
 	}
+	// The site is staffed if each of these rights is held by some enabled account.
 	staffed := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
 		staffed = staffed &&
