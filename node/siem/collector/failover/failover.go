@@ -176,14 +176,14 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			return nil
 		}
 	}
-	seen, owned := time.Now(), time.Time{} // when the owner was last seen alive; since when this node is the owner
+	ownerLastSeen, ownedSince := time.Now(), time.Time{} // when the owner was last seen alive; since when this node is the owner
 	for {
 		a, err := in.assignment()
 		if err != nil {
 			return err
 		}
 		if a.Owner == me || s.cfg.Alive(a.Owner) {
-			seen = time.Now()
+			ownerLastSeen = time.Now()
 		}
 		description := ""
 		switch {
@@ -191,13 +191,13 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			a.Owner, a.Wanted, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial),
 				"handed back to node "+a.Home
 		case a.Owner == me:
-			if owned.IsZero() {
-				owned = time.Now()
+			if ownedSince.IsZero() {
+				ownedSince = time.Now()
 			}
-			if s.readPositions(in.id).Serial >= a.Serial || time.Since(owned) > positionTimeout {
+			if s.readPositions(in.id).Serial >= a.Serial || time.Since(ownedSince) > positionTimeout {
 				return nil
 			}
-		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(seen) >= s.cfg.Grace:
+		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace:
 			a.Owner = me
 			a.Wanted = false
 			description = "taken by node " + me
@@ -238,11 +238,11 @@ func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
 		}
 	})
 	positions := &intake{Intake: to, in: in}
-	run := ctx
+	runCtx := ctx
 	if own := logs.ReceiptsOf(ctx); own != nil {
-		run = logs.WithReceipts(ctx, receipts{own, positions})
+		runCtx = logs.WithReceipts(ctx, receipts{own, positions})
 	}
-	if err := in.Input.Run(run, positions); ctx.Err() == nil {
+	if err := in.Input.Run(runCtx, positions); ctx.Err() == nil {
 		return err
 	}
 	return nil
