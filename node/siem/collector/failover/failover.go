@@ -50,7 +50,7 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// assignment says which node runs an input.
+// assignment says which node runs an input. Home is the preferred node, and Owner is the node that runs it now.
 type assignment struct {
 	docstore.Head
 	Name   string `json:"name"`
@@ -194,6 +194,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			if ownedSince.IsZero() {
 				ownedSince = time.Now()
 			}
+			// Start once the previous owner's last position has arrived, or after the timeout.
 			if s.readPositions(in.id).Serial >= a.Serial || time.Since(ownedSince) > positionTimeout {
 				return nil
 			}
@@ -208,7 +209,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			a.Wanted = true
 			description = "wanted back by node " + me
 		}
-		// otherwise another node was first, or there is no quorum
+		// If the commit fails, another node was first or there is no quorum, so wait and retry.
 		if description != "" && s.commit(ctx, &a, description) == nil {
 			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
 			continue
