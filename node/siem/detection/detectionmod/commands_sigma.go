@@ -23,16 +23,16 @@ import (
 // repeatListFlags inserts --rules or --logs before each further path that follows that flag, so that shell globs work.
 func repeatListFlags(args []string) []string {
 	var out []string
-	current := ""
+	listFlag := ""
 	for i, a := range args {
 		switch {
 		case a == "--rules" || a == "--logs":
-			current = a
+			listFlag = a
 		case strings.HasPrefix(a, "-"):
-			current = ""
-		case current == "--logs" && args[i-1] != current,
-			current == "--rules" && args[i-1] != current && (sigma.IsRule(a) || command.IsDir(a)):
-			out = append(out, current)
+			listFlag = ""
+		case listFlag == "--logs" && args[i-1] != listFlag,
+			listFlag == "--rules" && args[i-1] != listFlag && (sigma.IsRule(a) || command.IsDir(a)):
+			out = append(out, listFlag)
 		}
 		out = append(out, a)
 	}
@@ -65,7 +65,7 @@ Each rule that matched is one line: level, events, files, id, title.
     fengsui sigma --rules hunt.yml --in logs --since 168h --scope subtree` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			c := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
+			cfg := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
@@ -75,51 +75,51 @@ Each rule that matched is one line: level, events, files, id, title.
 			deadline := f.Duration("deadline", 30*time.Second, "")
 			f.Var(&rules, "rules", "")
 			f.Var(&files, "logs", "")
-			f.StringVar(&c.LogSource, "logsource", "", "")
-			f.StringVar(&c.Values, "values", "", "")
+			f.StringVar(&cfg.LogSource, "logsource", "", "")
+			f.StringVar(&cfg.Values, "values", "", "")
 			f.Func("encoding", "", func(name string) (err error) {
-				c.Encoding, err = logs.ParseEncoding(name)
+				cfg.Encoding, err = logs.ParseEncoding(name)
 				return err
 			})
-			f.BoolVar(&c.Events, "events", false, "")
-			f.BoolVar(&c.Coverage, "coverage", false, "")
-			f.BoolVar(&c.Profile, "profile", false, "")
+			f.BoolVar(&cfg.Events, "events", false, "")
+			f.BoolVar(&cfg.Coverage, "coverage", false, "")
+			f.BoolVar(&cfg.Profile, "profile", false, "")
 			if err := f.ParseArgs(repeatListFlags(args), 0, -1, ""); err != nil {
 				return err
 			}
-			c.Rules, c.Logs, c.JSON = rules, files, *f.JSON
+			cfg.Rules, cfg.Logs, cfg.JSON = rules, files, *f.JSON
 			for _, path := range f.Args { // a shell glob yields many
 				if sigma.IsRule(path) {
-					c.Rules = append(c.Rules, path)
+					cfg.Rules = append(cfg.Rules, path)
 				} else {
-					c.Logs = append(c.Logs, path)
+					cfg.Logs = append(cfg.Logs, path)
 				}
 			}
-			if len(c.Rules) == 0 {
+			if len(cfg.Rules) == 0 {
 				return command.Usagef("want --rules DIR")
 			}
 			if len(stores) > 0 {
-				asked := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
+				stored := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
 				var err error
-				asked.Since, err = command.ParseTime(*since)
+				stored.Since, err = command.ParseTime(*since)
 				if err != nil {
 					return command.Usagef("--since: %v", err)
 				}
-				asked.Until, err = command.ParseTime(*until)
+				stored.Until, err = command.ParseTime(*until)
 				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
 				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) ||
-					len(c.Logs) > 0 {
+					len(cfg.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
-				asked.Querier, err = f.Client()
+				stored.Querier, err = f.Client()
 				if err != nil {
 					return err
 				}
-				c.Stored = asked
+				cfg.Stored = stored
 			}
-			err := sigma.Run(ctx, c)
+			err := sigma.Run(ctx, cfg)
 			if errors.Is(err, sigma.ErrRefused) {
 				return command.Exit(command.ExitFailed)
 			}
@@ -226,7 +226,7 @@ func dnsNamesCommand() command.Command {
 			}
 			out := bufio.NewWriter(e.Stdout)
 			counts := map[bool]int{}
-			rest, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
+			leftOver, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
 				counts[v.Generated]++
 				if *f.JSON {
 					return command.PrintJSON(out, v)
@@ -240,8 +240,8 @@ func dnsNamesCommand() command.Command {
 				return err
 			}
 			e.Notef("%d of %d look generated\n", counts[true], counts[true]+counts[false])
-			if rest > 0 {
-				e.Notef("the last %d names are too few for a batch\n", rest)
+			if leftOver > 0 {
+				e.Notef("the last %d names are too few for a batch\n", leftOver)
 			}
 			return nil
 		},

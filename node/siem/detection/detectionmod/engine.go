@@ -84,14 +84,14 @@ func (m *Module) close() error {
 
 // Status returns the detectors and policies that are currently in force.
 func (m *Module) Status() api.Detection {
-	sum := m.policy.Applier.Summary()
+	summary := m.policy.Applier.Summary()
 	out := api.Detection{
 		Generation: m.Rules.Generation(), Scenarios: m.Watch.Running(), Builtin: m.Builtin.State(),
-		Indicators: sum.Sizes[policy.KindIndicators],
-		Blocked:    sum.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
+		Indicators: summary.Sizes[policy.KindIndicators],
+		Blocked:    summary.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
 	}
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
-	for _, v := range sum.Verdicts {
+	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {
 			state = "applied"

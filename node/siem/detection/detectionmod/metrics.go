@@ -20,10 +20,10 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 // checkBlockLists reports a degraded state while a block list is refused, unless the firewall refused it and nothing
 // needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
-	for _, v := range m.policy.Applier.Summary().Verdicts {
-		if v.Kind == policy.KindBlocklist && !v.Applied &&
-			(m.lists.Wanted() > 0 || v.Reason != m.enforcer.Status().Reason) {
-			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", v.Name, v.Issuer, v.Reason)
+	for _, verdict := range m.policy.Applier.Summary().Verdicts {
+		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
+			(m.lists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
+			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer, verdict.Reason)
 		}
 	}
 	return telemetry.OK, ""
