@@ -33,6 +33,7 @@ type runFunc func(ctx context.Context, args []string, stdout, stderr io.Writer) 
 // standalone adapts a runFunc to the Run function of a command.
 func standalone(run runFunc) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
+		// false means that the output is not an endless stream.
 		args, err := command.CommonFlags(e, args, false)
 		if err != nil {
 			return err
@@ -134,6 +135,7 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
     fengsui detect --rules local.rules --pcap incident.pcap --json
     fengsui detect --rules etopen.tar.gz --interface eth1 --eve eve.json`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
+			// With --interface, the command prints until it is interrupted.
 			args, err := command.CommonFlags(e, args, slices.ContainsFunc(args, func(a string) bool {
 				name, _, _ := command.SplitFlag(a)
 				return name == "interface"

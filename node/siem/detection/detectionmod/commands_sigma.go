@@ -88,7 +88,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				return err
 			}
 			cfg.Rules, cfg.Logs, cfg.JSON = rules, files, *f.JSON
-			for _, path := range f.Args { // a shell glob yields many
+			for _, path := range f.Args { // A shell glob yields many paths. Each is a rule or a log, depending on its name.
 				if sigma.IsRule(path) {
 					cfg.Rules = append(cfg.Rules, path)
 				} else {

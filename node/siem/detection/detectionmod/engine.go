@@ -26,7 +26,7 @@ func (m *Module) openEngine() error {
 	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
 	m.dryRunner.Options.Names = nil
-	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // a socket that is not UDP needs no exemption
+	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
 		m.Rules.Values, err = sigma.ReadValues(file)

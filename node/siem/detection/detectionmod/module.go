@@ -36,8 +36,9 @@ type Module struct {
 
 	Rules        *detection.Rules
 	Suppressions *policy.Suppressions
-	Watch        *behavior.Service
-	Builtin      *builtin.Service
+	// Watch runs the behaviour detectors: scenarios and their learnt baselines.
+	Watch   *behavior.Service
+	Builtin *builtin.Service
 
 	enforcer  *enforce.Enforcer
 	lists     *policy.Blocklists

@@ -47,7 +47,8 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 // be changed without the node's knowledge, so only block lists are checked.
 func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
-		// otherwise only the latest list was refused
+		// If the latest list was refused while an earlier one still blocks something, enforcement itself has no
+		// problem.
 		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
 			return st.Reason
 		}
