@@ -124,7 +124,7 @@ const (
 func isolationExceptions(
 	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
 ) [][]expr.Any {
-	const loopback = 1
+	const loopbackIndex = 1
 	local := destination - remote
 	device := expr.MetaKeyIIF
 	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
@@ -132,7 +132,7 @@ func isolationExceptions(
 		device = expr.MetaKeyOIF
 	}
 	list := [][]expr.Any{
-		metaIs(device, binaryutil.NativeEndian.PutUint32(loopback)...),
+		metaIs(device, binaryutil.NativeEndian.PutUint32(loopbackIndex)...),
 		slices.Concat(udp, local.matchPort(68), remote.matchPort(67)),
 		slices.Concat(udp, local.matchPort(546), remote.matchPort(547)),
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
@@ -190,15 +190,15 @@ func (s side) matchPort(number uint16) []expr.Any {
 
 func (s side) matchPrefix(p netip.Prefix) []expr.Any {
 	family := byte(unix.NFPROTO_IPV6)
-	first := uint32(8)
+	sourceOffset := uint32(8)
 	size := uint32(16)
 	if p.Addr().Is4() {
 		family = unix.NFPROTO_IPV4
-		first = 12
+		sourceOffset = 12
 		size = 4
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: first + size*uint32(s), Len: size},
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: sourceOffset + size*uint32(s), Len: size},
 		&expr.Bitwise{
 			SourceRegister: 1,
 			DestRegister:   1,

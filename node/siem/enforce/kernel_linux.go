@@ -200,7 +200,7 @@ func (n *netfilter) queueTable(sets []*nftables.Set, l layout) error {
 func (n *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 	bitLen := int(s.KeyType.Bytes) * 8
 	var batch []nftables.SetElement
-	add := func() error {
+	flushBatch := func() error {
 		if len(batch) == 0 {
 			return nil
 		}
@@ -221,12 +221,12 @@ func (n *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 			batch = append(batch, nftables.SetElement{Key: end.AsSlice(), IntervalEnd: true})
 		}
 		if len(batch) >= 2*rangesPerMessage {
-			if err := add(); err != nil {
+			if err := flushBatch(); err != nil {
 				return err
 			}
 		}
 	}
-	return add()
+	return flushBatch()
 }
 
 // These are the offsets and sizes of the addresses in the network header, which nft calls "ip saddr" and so on.
