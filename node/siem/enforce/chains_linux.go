@@ -55,7 +55,8 @@ func findTable(conn *nftables.Conn, name string) (*nftables.Table, error) {
 	return nil, errNoTable
 }
 
-// hasFlag accepts either byte order, because the library does not convert the flags of a table from the kernel's.
+// hasFlag reports whether a table has a flag. It accepts either byte order, because the library leaves the flags in the
+// kernel's.
 func hasFlag(t *nftables.Table, flag uint32) bool {
 	return (t.Flags|bits.ReverseBytes32(t.Flags))&flag != 0
 }

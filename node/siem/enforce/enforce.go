@@ -222,6 +222,7 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	err := e.applyLocked(blocks)
+	// since marks a newly applied list, or the first refusal in a row. An outage keeps its own start time.
 	if e.outage == nil && (err == nil || e.refusal == nil) {
 		e.since = e.cfg.Now()
 	}

@@ -82,6 +82,7 @@ func (Isolator) Isolated() bool {
 	if err != nil || state.dormant || state.fingerprint == "" {
 		return false
 	}
+	// Both IPv4 and IPv6 must still be in the set.
 	return len(isolatedFamilies(conn)) == 2
 }
 
@@ -131,13 +132,16 @@ func isolationExceptions(
 	if remote == destination {
 		device = expr.MetaKeyOIF
 	}
+	// Always allow loopback, DHCP (ports 68 and 67), DHCPv6 (546 and 547), and router and neighbour discovery.
 	list := [][]expr.Any{
 		metaIs(device, binaryutil.NativeEndian.PutUint32(loopbackIndex)...),
 		slices.Concat(udp, local.matchPort(68), remote.matchPort(67)),
 		slices.Concat(udp, local.matchPort(546), remote.matchPort(547)),
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
 	}
-	// A node's address and port are easy to forge, so they alone must not give access to the host's other services.
+	// A node's address and port are easy to forge, so they alone must not give access to the host's other services. An
+	// outgoing packet therefore adds its local port to callers, and an incoming one must be addressed to a port in that
+	// set.
 	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
 	if remote == destination {
 		caller[1] = &expr.Dynset{

@@ -335,6 +335,7 @@ func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
 	}
 	slices.SortFunc(starts, func(a, b addrRange) int { return a.from.Compare(b.from) })
 	slices.SortFunc(ends, netip.Addr.Compare)
+	// Each range ends before the first end element above its start. Without one, it extends to the highest address.
 	for i := range starts {
 		r := &starts[i]
 		for len(ends) > 0 && !r.from.Less(ends[0]) {

@@ -84,6 +84,7 @@ func (e *Enforcer) repairLocked() (stale bool) {
 		failedBefore := e.outage.repairErr != nil
 		err := e.writeLocked(e.written.blocks)
 		e.noteFailedRepairLocked(err)
+		// The result is out of date if repairs have just begun to fail, or have just succeeded after failing.
 		return failedBefore != (err != nil)
 	}
 	drift := e.written.clockDrift(e.cfg.Now())
