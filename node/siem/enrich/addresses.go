@@ -70,10 +70,10 @@ const (
 
 // Open loads the tables that the configuration names, and the saved first-seen times of addresses.
 func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
-	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
+	ad := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
 		var err error
-		k.Places, err = openPlaces(cfg.Places)
+		ad.Places, err = openPlaces(cfg.Places)
 		if err != nil {
 			return nil, fmt.Errorf("places_file: %w", err)
 		}
@@ -87,23 +87,23 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 		if err != nil {
 			return nil, err
 		}
-		k.Assets.File = table
+		ad.Assets.File = table
 	}
-	b, err := os.ReadFile(k.file)
+	b, err := os.ReadFile(ad.file)
 	if err == nil {
-		k.seen, err = asset.DecodeSeen(b)
+		ad.seen, err = asset.DecodeSeen(b)
 	}
 	if err != nil {
 		if !errors.Is(err, os.ErrNotExist) {
-			log.Warn("the first-seen times of addresses must be relearned", "file", k.file, "error", err)
+			log.Warn("the first-seen times of addresses must be relearned", "file", ad.file, "error", err)
 		}
-		k.seen = asset.NewSeen(time.Now())
+		ad.seen = asset.NewSeen(time.Now())
 	}
-	if err := k.SetHome(cfg.HomeNet, cfg.Vars); err != nil {
+	if err := ad.SetHome(cfg.HomeNet, cfg.Vars); err != nil {
 		return nil, err
 	}
-	k.Zones, err = OpenZones(cfg)
-	return k, err
+	ad.Zones, err = OpenZones(cfg)
+	return ad, err
 }
 
 // Inside reports whether an address belongs to the site: it is in the home network, or is that of a registered asset.
