@@ -137,6 +137,7 @@ func (ad *Addresses) Run(ctx context.Context) error {
 	}
 }
 
+// save writes the first-seen times to their file.
 func (ad *Addresses) save() error {
 	if err := durable.WriteFile(ad.file, ad.seen.Encode(), 0o600); err != nil {
 		return fmt.Errorf("save the first-seen times of addresses: %w", err)

@@ -56,6 +56,8 @@ func readLines(path string, normalize func(string) string) (string, error) {
 	return b.String(), nil
 }
 
+// foldAddress converts full-width characters to ASCII, including the Chinese full stop that an input method types for a
+// dot.
 func foldAddress(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
 
 // firstWord splits a line after its first word, at any Unicode space.
@@ -98,6 +100,7 @@ func openPlaces(path string) (*place.Table, error) {
 	}
 	defer func() { _ = file.Close() }() // read-only file
 	in := bufio.NewReaderSize(file, sniffBytes)
+	// The file may be compressed with gzip.
 	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
@@ -106,6 +109,7 @@ func openPlaces(path string) (*place.Table, error) {
 		in = bufio.NewReaderSize(unpacked, sniffBytes)
 	}
 	head, _ := in.Peek(sniffBytes) // a read error recurs at the next read
+	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16.
 	if len(head) == sniffBytes {
 		head = head[:bytes.LastIndexByte(head, '\n')+1]
 		if len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
