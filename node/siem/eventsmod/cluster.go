@@ -45,15 +45,15 @@ func (m *Module) storageNodes() []StorageNode {
 		return list
 	}
 	for _, n := range m.Store.Nodes() {
-		one := StorageNode{Address: n.Address, Up: n.Err == nil, Size: n.Size, Free: n.Free, Copy: 1}
+		node := StorageNode{Address: n.Address, Up: n.Err == nil, Size: n.Size, Free: n.Free, Copy: 1}
 		if n.Second {
-			one.Copy = 2
+			node.Copy = 2
 		}
-		one.Complete = m.isCopyComplete(one.Copy - 1)
-		if !one.Up {
-			one.Error = n.Err.Error()
+		node.Complete = m.isCopyComplete(node.Copy - 1)
+		if !node.Up {
+			node.Error = n.Err.Error()
 		}
-		list = append(list, one)
+		list = append(list, node)
 	}
 	return list
 }
@@ -241,10 +241,10 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		return err
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
-	at := listener.Addr().String()
-	err = command.Present(f, map[string]string{"listen": at}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), at),
+	address := listener.Addr().String()
+	err = command.Present(f, map[string]string{"listen": address}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), address),
 		func(map[string]string) string {
-			return f.Sprintf("the storage node listens at %s", at) + "\n"
+			return f.Sprintf("the storage node listens at %s", address) + "\n"
 		})
 	if err != nil {
 		return err

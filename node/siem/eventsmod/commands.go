@@ -48,16 +48,16 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	wanted := strings.Join(f.Args, " ")
-	if wanted == "" {
-		wanted = "*"
+	filterText := strings.Join(f.Args, " ")
+	if filterText == "" {
+		filterText = "*"
 	}
-	x := logsql.Expand(wanted)
-	filter, err := logsql.ParseFilter(x.Text, time.Now())
-	if err = cmp.Or(x.Err, err); err != nil {
+	expanded := logsql.Expand(filterText)
+	filter, err := logsql.ParseFilter(expanded.Text, time.Now())
+	if err = cmp.Or(expanded.Err, err); err != nil {
 		return command.Usagef("%v", err)
 	}
-	for _, w := range x.Warnings(nil) {
+	for _, w := range expanded.Warnings(nil) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
 	node := cfg.Site + "/" + cfg.Node
@@ -197,11 +197,11 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		}
 		err = command.PrintPairs(e.Stdout, append(lines, storeLines...)...)
 	}
-	bad := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
+	problems := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range store {
-		bad += len(s.Damaged) + len(s.Changed)
+		problems += len(s.Damaged) + len(s.Changed)
 	}
-	if err == nil && bad > 0 {
+	if err == nil && problems > 0 {
 		return command.Exit(command.ExitFailed)
 	}
 	return err

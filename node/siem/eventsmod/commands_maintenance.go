@@ -163,23 +163,23 @@ func copyStore(
 	e command.Env,
 	args []string,
 	flagName string,
-	f func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error),
+	copyClass func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error),
 ) error {
-	fl := command.NewFlags(e).ForNode()
-	other := fl.String(flagName, "", "directory of the backup")
-	if err := fl.ParseArgs(args, 0, 0, ""); err != nil {
+	flags := command.NewFlags(e).ForNode()
+	backupRoot := flags.String(flagName, "", "directory of the backup")
+	if err := flags.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *other == "" {
+	if *backupRoot == "" {
 		return command.Usagef("want --%s DIR", flagName)
 	}
 	if flagName == "to" {
-		_ = os.Mkdir(*other, 0o700) // a failure is reported by the Stat below
+		_ = os.Mkdir(*backupRoot, 0o700) // a failure is reported by the Stat below
 	}
-	if _, err := os.Stat(*other); err != nil {
+	if _, err := os.Stat(*backupRoot); err != nil {
 		return fmt.Errorf("find the backup: %w", err)
 	}
-	dir, cfg, cred, err := loadNodeIdentity(fl)
+	dir, cfg, cred, err := loadNodeIdentity(flags)
 	if err != nil {
 		return err
 	}
@@ -189,7 +189,7 @@ func copyStore(
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
 	err = eachStorage(dir, func(s classStorage) error {
 		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
-		done, err := f(s, filepath.Join(*other, s.class), sealfile.Vault{Sealer: cred.Sealer})
+		done, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
 		progress.Done()
 		all[s.class] = done
 		t.Row(command.Word(s.class), done.Days, done.Parts, done.Had, done.Bytes>>20, strings.Join(done.Skipped, " "))
@@ -214,7 +214,7 @@ func copyStore(
 	} else if cfg.Store.IsExternal() {
 		e.Notef("the restored events are in this node's own directory, which is not searched: run fengsui store move\n")
 	}
-	if *fl.JSON {
+	if *flags.JSON {
 		return errors.Join(command.PrintJSON(e.Stdout, all), damage)
 	}
 	return errors.Join(t.Print(e.Stdout), damage)
@@ -257,25 +257,25 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return fmt.Errorf("find this program: %w", err)
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
-	own := victorialogs.Config{
+	local := victorialogs.Config{
 		Node:      cfg.Site + "/" + cfg.Node,
 		Dir:       filepath.Join(dir, format.StoreDir),
 		Command:   []string{self, EngineWord},
 		Retention: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)},
 		Logger:    slog.New(slog.DiscardHandler),
 	}
-	cluster := own
+	cluster := local
 	if cfg.Store.URL != "" {
 		cluster.Dir = ""
 		cluster.Command = nil
 		cluster.URL = cfg.Store.URL
 	} else { // run alongside the node, with separate engines and outboxes
-		cluster.Dir = filepath.Join(own.Dir, "move")
+		cluster.Dir = filepath.Join(local.Dir, "move")
 		cluster.Purpose = " move"
 		cluster.KeyFile = cfg.Store.KeyFile
 		cluster.Nodes = func() []string { return cfg.Store.Nodes }
 	}
-	from, err := victorialogs.New(own)
+	from, err := victorialogs.New(local)
 	if err != nil {
 		return err
 	}
@@ -295,14 +295,14 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
-		if err := victorialogs.MarkMirrorSuspect(own.Dir); err != nil {
+		if err := victorialogs.MarkMirrorSuspect(local.Dir); err != nil {
 			return err
 		}
-		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(own.Dir)
+		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(local.Dir)
 	}
 	m := maintenance.Move{
-		Dir:  own.Dir,
-		Node: own.Node,
+		Dir:  local.Dir,
+		Node: local.Node,
 		From: from,
 		To:   to,
 		OnDayDone: func(class string, day time.Time, rows uint64) {
@@ -310,7 +310,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		},
 	}
 	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) {
-		return maintenance.Days(filepath.Join(own.Dir, class))
+		return maintenance.Days(filepath.Join(local.Dir, class))
 	})
 	if err == nil {
 		err = to.Drain(ctx)
@@ -319,11 +319,11 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	if cfg.Store.URL == "" { // the directory also holds the outboxes for the storage nodes, which must stay
-		own.Dir = filepath.Join(own.Dir, "{events,logs,alerts,move}")
+		local.Dir = filepath.Join(local.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": own.Dir})
+		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": local.Dir})
 	}
-	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, own.Dir)
+	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, local.Dir)
 	return nil
 }

@@ -156,8 +156,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 	for _, g := range gaps {
 		oldDay := before.Days[g.Day]
 		newDay := r.Days[g.Day]
-		if lacked, lacks := oldDay.Acknowledged-oldDay.Found, newDay.Acknowledged-newDay.Found; lacks > lacked {
-			missing += lacks - lacked
+		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found, newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
+			missing += newMissing - oldMissing
 		}
 	}
 	c.mu.Lock()
@@ -230,14 +230,14 @@ func verifyCounts(
 		if r.Days == nil {
 			return nil
 		}
-		how := "as last counted by the node, which is stopped"
+		countSource := "as last counted by the node, which is stopped"
 		if engine, runs := s.engine.(counts.Counter); runs {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
 				// a damaged part can fail the query, and must still be listed
 				lines = append(lines, "not counted", e.Message(err.Error()))
-				how = "as last counted by the node"
+				countSource = "as last counted by the node"
 			} else {
-				how = "counted now"
+				countSource = "counted now"
 			}
 		}
 		var found, acknowledged uint64
@@ -247,20 +247,20 @@ func verifyCounts(
 		}
 		lines = append(lines,
 			"counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged,
-				command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(how)))
-		gaps, unreadable := r.Gaps(s.dir, time.Now())
+				command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(countSource)))
+		gaps, gapsErr := r.Gaps(s.dir, time.Now())
 		for _, g := range gaps {
 			missing[s.class] = append(missing[s.class], g)
 			lines = append(lines,
 				"missing",
 				e.Sprintf("%d of %d %s of %s", g.Acknowledged-g.Found, g.Acknowledged, command.Word(s.class), g.Day))
 		}
-		if accept && (len(gaps) > 0 || unreadable != nil) {
+		if accept && (len(gaps) > 0 || gapsErr != nil) {
 			lines = append(lines, "accepted", e.Sprintf("the missing %s are not reported again", command.Word(s.class)))
 			return r.Accept(s.dir)
 		}
-		if unreadable != nil {
-			return fmt.Errorf("%w; --mend regenerates it", unreadable)
+		if gapsErr != nil {
+			return fmt.Errorf("%w; --mend regenerates it", gapsErr)
 		}
 		return nil
 	})

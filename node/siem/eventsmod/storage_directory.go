@@ -19,14 +19,14 @@ func watchStorageDirectory(ctx context.Context, dir string) error {
 	for {
 		for _, class := range storeClasses() {
 			path := filepath.Join(dir, class, "data", "partitions")
-			now, err := os.Stat(path)
+			current, err := os.Stat(path)
 			before := known[class]
-			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, now)) {
+			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, current)) {
 				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it",
 					path)
 			}
 			if err == nil {
-				known[class] = now
+				known[class] = current
 			}
 		}
 		if !task.Sleep(ctx, 250*time.Millisecond) {

@@ -35,11 +35,11 @@ func (m *Module) storageChecks() []StorageCheck {
 		return list
 	}
 	for _, state := range m.refill.States() {
-		one := StorageCheck{Class: state.Class, Pending: state.Pending, Lost: state.Record.Lost()}
+		check := StorageCheck{Class: state.Class, Pending: state.Pending, Lost: state.Record.Lost()}
 		if state.Err != nil {
-			one.Error = state.Err.Error()
+			check.Error = state.Err.Error()
 		}
-		list = append(list, one)
+		list = append(list, check)
 	}
 	return list
 }
@@ -155,7 +155,7 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 		f.lines = append(f.lines,
 			"counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
 	}
-	gaps, unreadable := record.Gaps(dir, time.Now())
+	gaps, gapsErr := record.Gaps(dir, time.Now())
 	for _, g := range gaps {
 		from, to := hourRange(g)
 		f.missing[check.Class] = append(f.missing[check.Class], g)
@@ -163,12 +163,12 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 			"missing",
 			e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
 	}
-	if accept && (len(gaps) > 0 || unreadable != nil) {
+	if accept && (len(gaps) > 0 || gapsErr != nil) {
 		f.lines = append(f.lines, "accepted", e.Sprintf("the missing %s are not reported again", class))
 		return record.Accept(dir)
 	}
-	if unreadable != nil {
-		return fmt.Errorf("%w; --mend regenerates it", unreadable)
+	if gapsErr != nil {
+		return fmt.Errorf("%w; --mend regenerates it", gapsErr)
 	}
 	return nil
 }
