@@ -35,7 +35,8 @@ type StorageNode struct {
 	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
 	Free    uint64 `json:"free_bytes"`
 
-	Copy     int  `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
+	Copy int `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
+	// Complete reports whether the replica set that the node belongs to can answer queries in full.
 	Complete bool `json:"complete" doc:"its copy gives complete answers"`
 }
 

@@ -93,6 +93,7 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 	dst = append(dst, beijing.Format(e.When(), "15:04:05.000")...)
 	dst = fmt.Appendf(dst, "  %-8s", terminal.Clean(e.Kind))
 	fields := e.Fields()
+	// A field with several values takes consecutive elements, and End returns the index after the last.
 	for i := 0; i < len(fields); i = e.End(i) {
 		dst = append(append(append(dst, ' '), terminal.Clean(e.NameOf(&fields[i]))...), '=')
 		for j := i; j < e.End(i); j++ {

@@ -158,6 +158,8 @@ in too, without duplicates. The node must belong to the site that made the backu
 	}
 }
 
+// copyStore implements both store backup (flagName "to") and store restore (flagName "from"). It calls copyClass for
+// each event class and prints the results.
 func copyStore(
 	_ context.Context,
 	e command.Env,

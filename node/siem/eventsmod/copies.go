@@ -46,7 +46,8 @@ func (m *Module) MissingLogs() string {
 	return m.copies.Missing()
 }
 
-// openCopies opens the service that copies logs to other nodes. The store and the pump must be open.
+// openCopies opens the service that copies logs to other nodes. The store must be open, and so must the pump, which
+// moves events from the journal into the store.
 func (m *Module) openCopies() (err error) {
 	cfg := logcopy.Config{
 		Dir:     filepath.Join(m.Config.Data, format.CopiesDir),

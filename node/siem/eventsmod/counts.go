@@ -76,6 +76,7 @@ func (c embeddedCounter) Count(ctx context.Context, node string, first, next uin
 	return found, errors.Join(err, countErr, days.Close())
 }
 
+// currentMark returns the point in the journal up to which the events of a class have been delivered to the store.
 func (m *Module) currentMark(class event.Class) counts.Mark {
 	next, stored := m.Pump.Settled(class)
 	return counts.Mark{Next: next, Stored: stored, At: m.Clock.Now()}
@@ -138,7 +139,8 @@ func (c *classCounts) isDue(now time.Time) bool {
 // waiting for the clock to catch up would suspend the check.
 func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
-// count advances the record to a mark, and returns how many more events are missing than before.
+// count advances the record to a mark (a point in the journal), and returns how many more events are missing than
+// before.
 func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
 	if err := r.Advance(ctx, c.engine, to); err != nil { // gives r its own map, so before is unchanged

@@ -29,8 +29,9 @@ type Module struct {
 
 	Journal *wal.Journal
 	Store   *victorialogs.Store // nil if this node stores no events
-	Pump    *eventstore.Pump
-	Index   *AlertIndex
+	// Pump moves events from the journal into the store.
+	Pump  *eventstore.Pump
+	Index *AlertIndex
 
 	nodes  *victorialogs.Replicated // nil without storage nodes
 	refill *refill.Service          // nil without storage nodes

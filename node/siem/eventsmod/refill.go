@@ -22,7 +22,8 @@ import (
 // maxAlertHours is the maximum number of hours listed in an alert about lost events. `store verify` lists all of them.
 const maxAlertHours = 48
 
-// AlertIndex keeps the ledger's alerts in every copy of the store.
+// AlertIndex keeps the ledger's alerts in every copy of the store. A copy is a complete replica: with storage nodes,
+// store.nodes holds the first and store.mirror_nodes the second.
 type AlertIndex struct {
 	mirrors []*alertindex.Mirror     // one for each copy
 	nodes   *victorialogs.Replicated // nil without storage nodes
@@ -89,7 +90,8 @@ func (m *Module) forgetStorageNodeCounts() error {
 	return nil
 }
 
-// pumpToStorageNodes completes the settings of a pump for one or two copies.
+// pumpToStorageNodes configures the pump, which moves events from the journal into the store, for one or two copies on
+// storage nodes.
 func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
 	cfg.Shared = true
 	cfg.Skipping = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
@@ -133,6 +135,7 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }
 
+// startOfHour returns the start of a gap. Events on storage nodes are counted by the hour, so Gap.Day holds an hour.
 func startOfHour(g counts.Gap) time.Time {
 	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // cannot fail, because the node formatted it
 	return start

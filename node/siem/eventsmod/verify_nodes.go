@@ -125,6 +125,7 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 	if err == nil && len(checks) == 0 {
 		return nil, errors.New("the node does not use store.nodes yet: restart it")
 	}
+	// Poll until no class is pending. checks is indexed by class.
 	for class := event.ClassTraffic; err == nil && int(class) < len(checks); {
 		if !checks[class].Pending {
 			class++
