@@ -71,11 +71,11 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	}
 	switch id.Detector {
 	case alert.Signature:
-		err = r.eachSignature(ctx, func(one *rule.Rule) {
-			sid, _ := one.First("sid")
-			gid, _ := one.First("gid")
+		err = r.eachSignature(ctx, func(parsed *rule.Rule) {
+			sid, _ := parsed.First("sid")
+			gid, _ := parsed.First("gid")
 			if sid == strconv.Itoa(int(id.SID)) && cmp.Or(gid, "1") == strconv.Itoa(int(id.GID)) {
-				text = cmp.Or(text, one.Text)
+				text = cmp.Or(text, parsed.Text)
 			}
 		})
 	case scenario.Name:
@@ -150,16 +150,16 @@ func flowbits(r *rule.Rule, verb string) (names []string) {
 
 // withSetters appends to a rule's text the rules that set the flowbits that it tests.
 func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
-	var needs []string
-	rule.Read("", text, func(one *rule.Rule) { needs = flowbits(one, "isset") }, func(*rule.Problem) {})
-	if needs == nil {
+	var testedBits []string
+	rule.Read("", text, func(parsed *rule.Rule) { testedBits = flowbits(parsed, "isset") }, func(*rule.Problem) {})
+	if testedBits == nil {
 		return text, nil
 	}
 	all := []string{text}
-	err := r.eachSignature(ctx, func(one *rule.Rule) {
-		if one.Text != text &&
-			slices.ContainsFunc(flowbits(one, "set"), func(name string) bool { return slices.Contains(needs, name) }) {
-			all = append(all, one.Text)
+	err := r.eachSignature(ctx, func(parsed *rule.Rule) {
+		if parsed.Text != text &&
+			slices.ContainsFunc(flowbits(parsed, "set"), func(name string) bool { return slices.Contains(testedBits, name) }) {
+			all = append(all, parsed.Text)
 		}
 	})
 	return strings.Join(all, "\n"), err
