@@ -203,6 +203,7 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		return cmp.Compare(a.At.Sub(req.Time).Abs(), b.At.Sub(req.Time).Abs())
 	})
 	for _, s := range nearest.Steps {
+		// Keep the rule options that matched (Held) and that cover at least one byte. Mark is the matched range.
 		if s.Held && s.Mark[1] > s.Mark[0] {
 			e.Hits = append(e.Hits, api.EvidenceHit{
 				Option: s.What,

@@ -23,7 +23,8 @@ import (
 
 const (
 	captureBytesMax = 8 << 20 // fits into one answer as base64, together with the events
-	rowBytes        = 128 << 10
+	// rowBytes is the size of the chunks into which an answer is split.
+	rowBytes = 128 << 10
 	// how far before its alert an event is searched for; longer than any rule's window
 	eventSearchWindow = 31 * 24 * time.Hour
 )
