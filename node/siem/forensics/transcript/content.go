@@ -105,7 +105,7 @@ func (c charset) countNonText(data []byte) (invalid, controls int) {
 
 // detectCharset chooses the character set that fits data best, preferring the declared one, then UTF-8, then GB 18030.
 // It also reports whether data is text.
-func detectCharset(data []byte, contentType string) (best charset, text bool) {
+func detectCharset(data []byte, contentType string) (best charset, isText bool) {
 	fewestInvalid, controls := 0, 0
 	for i, c := range append(declaredCharsets(data, contentType), charset{name: "utf-8"}, gb18030()) {
 		invalid, n := c.countNonText(data)
@@ -239,7 +239,7 @@ func (f *field) decodeAs(c charset, remaining *budget) Content {
 
 // render renders a field as text, or as hex if it is binary.
 func (f *field) render(contentType string, remaining *budget) Content {
-	if c, text := detectCharset(f.data, contentType); text {
+	if c, isText := detectCharset(f.data, contentType); isText {
 		return f.decodeAs(c, remaining)
 	}
 	data, offset, marks := f.window(binaryMax, remaining)

@@ -46,9 +46,9 @@ type exchange struct {
 
 // exchanges keeps the transactions around an alert.
 type exchanges struct {
-	alert time.Time
-	list  []*exchange
-	seen  int
+	alertTime time.Time
+	list      []*exchange
+	seen      int
 }
 
 // record copies the new data of one side of a transaction.
@@ -58,7 +58,7 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
 		t.Ext = e
 		// the alert's transaction may still follow, so drop the oldest
-		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alert) {
+		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alertTime) {
 			*ex.list[0] = exchange{}
 			ex.list = slices.Delete(ex.list, 0, 1)
 		}
@@ -77,7 +77,7 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 	}
 	m := e.sides[dir]
 	m.copy(t, dir)
-	if !now.After(ex.alert) {
+	if !now.After(ex.alertTime) {
 		m.inspectedAt = now
 	}
 	if dir == flow.ToServer {
@@ -90,17 +90,17 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 }
 
 func (m *message) copy(t *http.Transaction, dir flow.Direction) {
-	from := t.Side(dir)
-	m.line.data = append(m.line.data[:0], bytes.TrimRight(from.Line, "\r\n")...)
-	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(from.RawHeaders, "\r\n")...)
-	have := min(len(m.body.data), len(from.Body.Data))
-	m.body.data = append(m.body.data[:have], from.Body.Data[have:]...)
-	m.contentType = string(from.Get("content-type"))
-	m.total = from.Body.Total
+	parsed := t.Side(dir)
+	m.line.data = append(m.line.data[:0], bytes.TrimRight(parsed.Line, "\r\n")...)
+	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(parsed.RawHeaders, "\r\n")...)
+	have := min(len(m.body.data), len(parsed.Body.Data))
+	m.body.data = append(m.body.data[:have], parsed.Body.Data[have:]...)
+	m.contentType = string(parsed.Get("content-type"))
+	m.total = parsed.Body.Total
 	m.encoding = ""
 	m.notes = nil
 
-	encoding := from.Get("content-encoding")
+	encoding := parsed.Get("content-encoding")
 	decodable := true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
 		kind, known := coding.Parse(word)
@@ -109,20 +109,20 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") ||
 		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
-	case len(encoding) == 0 || from.Body.Wire == 0:
-	case !decodable || failed || from.Body.Total == 0 && from.Body.Wire > emptyCompressedBytesMax:
+	case len(encoding) == 0 || parsed.Body.Wire == 0:
+	case !decodable || failed || parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})
 	case !bytes.EqualFold(encoding, []byte("identity")):
 		m.encoding = strings.ToLower(decodeText(encoding))
 	}
-	limited := from.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
-	missing := from.ContentLength - int64(from.Body.Wire)
+	limited := parsed.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
+	missing := parsed.ContentLength - int64(parsed.Body.Wire)
 	switch {
-	case from.Gap:
+	case parsed.Gap:
 		m.notes = append(m.notes, Note{Code: "gap"})
-	case !from.Chunked && missing > 0 && expectsBody(t, dir):
+	case !parsed.Chunked && missing > 0 && expectsBody(t, dir):
 		m.notes = append(m.notes, Note{"incomplete", missing})
-	case !t.Complete(dir), from.Body.Truncated && !limited:
+	case !t.Complete(dir), parsed.Body.Truncated && !limited:
 		m.notes = append(m.notes, Note{Code: "incomplete"})
 	}
 	if limited {
@@ -160,7 +160,7 @@ func (m *message) fields(buffer string) []*field {
 // findAlertExchange returns the transaction that matches the hits best. Ties go to the one that the rules saw last
 // before the alert.
 func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, places []location) {
-	var top int
+	var bestScore int
 	var latest time.Time
 	for _, e := range ex.list {
 		m, score := e.sides[side], 0
@@ -175,10 +175,10 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 		if m != nil {
 			inspectedAt = m.inspectedAt
 		}
-		if best == nil || score > top || score == top && inspectedAt.After(latest) {
+		if best == nil || score > bestScore || score == bestScore && inspectedAt.After(latest) {
 			best = e
 			places = found
-			top = score
+			bestScore = score
 			latest = inspectedAt
 		}
 	}
@@ -187,16 +187,16 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 
 // write adds the transactions to t, and reports whether it marked a match.
 func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
-	own, places := ex.findAlertExchange(side, hits)
-	if own == nil {
+	alertExchange, places := ex.findAlertExchange(side, hits)
+	if alertExchange == nil {
 		return false
 	}
 	for _, p := range places {
 		p.mark()
 	}
 	remaining := budget(shownMax)
-	for _, e := range append([]*exchange{own},
-		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == own })...) {
+	for _, e := range append([]*exchange{alertExchange},
+		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })...) {
 		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)
 		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)

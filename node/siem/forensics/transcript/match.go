@@ -37,8 +37,8 @@ const triesMax = 4096
 // locate finds a hit in the bytes as they were sent. A rule sees normalised buffers, so its offsets do not apply. The
 // match is searched for by its bytes, and the surrounding bytes distinguish it from other occurrences.
 func locate(h Hit, fields []*field) (best location) {
-	around := lowerASCII(h.Data)
-	match := around[h.From:h.To]
+	excerpt := lowerASCII(h.Data)
+	match := excerpt[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
 			for at, tries := 0, 0; tries < triesMax; at, tries = at+1, tries+1 {
@@ -48,11 +48,11 @@ func locate(h Hit, fields []*field) (best location) {
 				}
 				at += i
 				end := at + len(match)
-				if score := len(match) + commonSuffix(v.data[:at], around[:h.From]) +
-					commonPrefix(v.data[end:], around[h.To:]); score > best.score {
+				if score := len(match) + commonSuffix(v.data[:at], excerpt[:h.From]) +
+					commonPrefix(v.data[end:], excerpt[h.To:]); score > best.score {
 					best = location{f, v.wireOffset(at), v.wireOffset(end), score}
 				}
-				if best.score == len(around) {
+				if best.score == len(excerpt) {
 					return best
 				}
 			}

@@ -28,10 +28,10 @@ type session struct {
 
 // finder chooses the alert's flow. There can be several, because tunnelled packets belong to two flows.
 type finder struct {
-	alert Alert
-	best  session
-	bytes uint64
-	open  map[*http.Message]uint64 // bytes counted so far of unfinished bodies
+	alert     Alert
+	best      session
+	bodyBytes uint64
+	open      map[*http.Message]uint64 // bytes counted so far of unfinished bodies
 }
 
 func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Message]uint64{}} }
@@ -39,7 +39,7 @@ func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Messa
 func (*finder) frame(*source.Frame)                                              {}
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
-func (fi *finder) unpacked() uint64                                              { return fi.bytes }
+func (fi *finder) unpacked() uint64                                              { return fi.bodyBytes }
 
 // Transaction implements pipeline.Inspector. Bodies are counted as they grow, because HTTP/2 can keep hundreds open
 // without finishing any.
@@ -49,7 +49,7 @@ func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction
 		return
 	}
 	m := t.Side(dir)
-	fi.bytes += m.Body.Total - min(fi.open[m], m.Body.Total)
+	fi.bodyBytes += m.Body.Total - min(fi.open[m], m.Body.Total)
 	if t.Complete(dir) {
 		delete(fi.open, m)
 	} else if m.Body.Total > 0 {
@@ -60,10 +60,10 @@ func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction
 // FlowEnd implements pipeline.Inspector.
 func (fi *finder) FlowEnd(f *flow.Flow) {
 	s := session{f.ID, f.Client, f.Server, f.Kind, f.App, f.CommunityID(0), f.Count, f.TCPFlags, f.NoPayload, 1}
-	for _, end := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
-		if end == f.Client || end == f.Server {
+	for _, alertEndpoint := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
+		if alertEndpoint == f.Client || alertEndpoint == f.Server {
 			s.matchScore += 2
-		} else if end.Addr() == f.Client.Addr() || end.Addr() == f.Server.Addr() {
+		} else if alertEndpoint.Addr() == f.Client.Addr() || alertEndpoint.Addr() == f.Server.Addr() {
 			s.matchScore++
 		}
 	}
@@ -91,7 +91,7 @@ func newReader(a Alert, s session) *reader {
 	if a.Source == s.server || a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr() {
 		r.side = flow.ToClient
 	}
-	r.http.alert = a.Time
+	r.http.alertTime = a.Time
 	return r
 }
 

@@ -19,12 +19,12 @@ type chunk struct {
 // chunks reassembles a session itself, because the pipeline's stream ends where encryption begins and does not
 // interleave the two directions in order.
 type chunks struct {
-	assembler *stream.Assembler
-	tcp       *stream.Session
-	list      []*chunk
-	segments  []*chunk     // raw payloads in arrival order, for a session that cannot be reassembled
-	since     [2]time.Time // per direction, the time of the first packet with pending bytes
-	missing   [2]int64
+	assembler    *stream.Assembler
+	tcp          *stream.Session
+	list         []*chunk
+	segments     []*chunk     // raw payloads in arrival order, for a session that cannot be reassembled
+	pendingSince [2]time.Time // per direction, the time of the first packet with pending bytes
+	missing      [2]int64
 }
 
 func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
@@ -44,8 +44,8 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		c.tcp = c.assembler.New()
 	}
 	own := *p // a copy, because the assembler modifies it
-	if c.assembler.Packet(c.tcp, &own, dir) && len(p.Payload) > 0 && c.since[dir].IsZero() {
-		c.since[dir] = p.Time
+	if c.assembler.Packet(c.tcp, &own, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
+		c.pendingSince[dir] = p.Time
 	}
 	c.drain(dir.Other(), p.Time) // data that this packet acknowledges precedes it
 	c.drain(dir, p.Time)
@@ -70,14 +70,14 @@ func (c *chunks) drain(dir flow.Direction, now time.Time) {
 
 func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
 	if n := len(c.list); n == 0 || c.list[n-1].dir != dir || c.missing[dir] > 0 {
-		if !c.since[dir].IsZero() {
-			now = c.since[dir]
+		if !c.pendingSince[dir].IsZero() {
+			now = c.pendingSince[dir]
 		}
 		c.list = append(c.list, &chunk{dir: dir, at: now, missing: c.missing[dir]})
 	}
 	last := c.list[len(c.list)-1]
 	last.data = append(last.data, data...)
-	c.since[dir], c.missing[dir] = time.Time{}, 0
+	c.pendingSince[dir], c.missing[dir] = time.Time{}, 0
 }
 
 // finish adds the data that is still unacknowledged at the end of the capture.
@@ -85,7 +85,7 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 	if c.tcp != nil {
 		c.tcp.Flush()
 		first := flow.ToServer
-		if c.since[flow.ToClient].Before(c.since[flow.ToServer]) {
+		if c.pendingSince[flow.ToClient].Before(c.pendingSince[flow.ToServer]) {
 			first = flow.ToClient
 		}
 		c.drain(first, now)
@@ -105,8 +105,8 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 }
 
 // write adds the chunks around the alert to t, and reports whether it marked a match.
-func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits []Hit) (marked bool) {
-	c.finish(t, alert)
+func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
+	c.finish(t, alertTime)
 	if len(c.list) == 0 {
 		return false
 	}
@@ -114,35 +114,35 @@ func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits
 	var before, after []*field
 	index := map[*field]int{}
 	for i := range c.list {
-		if u := c.list[len(c.list)-1-i]; u.dir == side && !u.at.After(alert) {
+		if u := c.list[len(c.list)-1-i]; u.dir == side && !u.at.After(alertTime) {
 			before = append(before, &u.field)
 		}
-		if u := c.list[i]; u.dir == side && u.at.After(alert) {
+		if u := c.list[i]; u.dir == side && u.at.After(alertTime) {
 			after = append(after, &u.field)
 		}
 		index[&c.list[i].field] = i
 	}
 	fields := append(before, after...)
-	own := 0
-	top := 0
+	alertIndex := 0
+	bestScore := 0
 	if len(fields) > 0 {
-		own = index[fields[0]]
+		alertIndex = index[fields[0]]
 	}
 	for _, h := range hits {
 		if p := locate(h, fields); p.field != nil {
 			p.mark()
-			if p.score > top {
-				own, top = index[p.field], p.score
+			if p.score > bestScore {
+				alertIndex, bestScore = index[p.field], p.score
 			}
 		}
 	}
 
-	from := max(min(own-chunksMax/2, len(c.list)-chunksMax), 0)
+	from := max(min(alertIndex-chunksMax/2, len(c.list)-chunksMax), 0)
 	shown := c.list[from:min(from+chunksMax, len(c.list))]
 	t.Stream = make([]Chunk, len(shown))
 	remaining := budget(shownMax)
 	for n := range shown {
-		i := (own - from + n) % len(shown) // the alert's chunk and those after it use the budget first
+		i := (alertIndex - from + n) % len(shown) // the alert's chunk and those after it use the budget first
 		u := shown[i]
 		t.Stream[i] = Chunk{
 			FromClient: u.dir == flow.ToServer,
@@ -155,5 +155,5 @@ func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits
 	if len(shown) < len(c.list) {
 		t.note("stream_limit", int64(len(c.list)-len(shown)))
 	}
-	return top > 0
+	return bestScore > 0
 }
