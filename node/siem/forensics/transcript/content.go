@@ -125,7 +125,8 @@ func detectCharset(data []byte, contentType string) (best charset, isText bool) 
 	return best, (fewestInvalid+controls)*20 <= len(data)
 }
 
-// spans decodes data and splits it at the marks. A mark is extended to whole characters.
+// spans decodes data and splits it at the marks, which are the byte ranges of matches. A mark is extended to whole
+// characters.
 func (c charset) spans(data []byte, marks [][2]int) []Span {
 	var decoder *encoding.Decoder
 	if c.encoding != nil {
@@ -134,6 +135,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 	at := 0
 	return splitSpans(len(data), marks, func(to int, match bool) string {
 		var text []byte
+		// For a match, read beyond its end one byte at a time until the last character is complete. Other text stops
+		// before an incomplete character.
 		for end := to; at < to && end <= len(data); end++ {
 			n := 0
 			if decoder != nil {
@@ -211,6 +214,7 @@ func (f *field) window(limit int, remaining *budget) (data []byte, offset int, m
 	limit = max(min(limit, int(*remaining)), shownMin)
 	slices.SortFunc(f.marks, func(a, b [2]int) int { return a[0] - b[0] })
 	if len(f.marks) > 0 && f.marks[0][1] > limit {
+		// Start a quarter of the window before the mark, rounded down to a multiple of 16 bytes.
 		offset = max(f.marks[0][0]-limit/4, 0) &^ 15
 	}
 	data = f.data[offset:min(offset+limit, len(f.data))]

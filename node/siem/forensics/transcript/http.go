@@ -68,6 +68,8 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 			e.tx = nil
 		}
 	}
+	// Ext is the parser's slot for the caller's own data. An exchange whose tx is nil was dropped because of
+	// exchangesMax.
 	e := t.Ext.(*exchange)
 	if e.tx == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
 		return
@@ -89,6 +91,8 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 	}
 }
 
+// copy updates m from one side of t, and notes whether the body could not be decompressed, is incomplete or exceeds the
+// limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
 func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	parsed := t.Side(dir)
 	m.line.data = append(m.line.data[:0], bytes.TrimRight(parsed.Line, "\r\n")...)

@@ -73,6 +73,7 @@ func (v view) wireOffset(at int) int {
 	return at + 2*n
 }
 
+// views returns data unchanged except for case, and in each normalised form that the named rule buffer may have.
 func views(data []byte, buffer string) []view {
 	list := []view{{data: lowerASCII(data)}}
 	switch {

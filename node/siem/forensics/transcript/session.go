@@ -59,6 +59,8 @@ func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction
 
 // FlowEnd implements pipeline.Inspector.
 func (fi *finder) FlowEnd(f *flow.Flow) {
+	// The match score starts at 1, so that any flow beats none. Each endpoint of the alert adds 2 if its address and
+	// port match, and 1 if only its address does.
 	s := session{f.ID, f.Client, f.Server, f.Kind, f.App, f.CommunityID(0), f.Count, f.TCPFlags, f.NoPayload, 1}
 	for _, alertEndpoint := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
 		if alertEndpoint == f.Client || alertEndpoint == f.Server {

@@ -9,6 +9,7 @@ import (
 	"fengsui/capture/stream"
 )
 
+// chunk is a run of data in one direction. missing is the number of bytes before it that the capture lacks.
 type chunk struct {
 	field
 	dir     flow.Direction
@@ -137,6 +138,7 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 		}
 	}
 
+	// Show at most chunksMax chunks, centred on the alert's chunk.
 	from := max(min(alertIndex-chunksMax/2, len(c.list)-chunksMax), 0)
 	shown := c.list[from:min(from+chunksMax, len(c.list))]
 	t.Stream = make([]Chunk, len(shown))
