@@ -124,14 +124,14 @@ func cefName(e *event.Event) string {
 }
 
 // appendEscaped appends a CEF value. It escapes backslashes and the delimiter end, and escapes or replaces line breaks.
-func appendEscaped(dst []byte, s string, end byte) []byte {
+func appendEscaped(dst []byte, s string, delimiter byte) []byte {
 	for i := range len(s) {
 		switch c := s[i]; {
-		case c == '\\' || c == end:
+		case c == '\\' || c == delimiter:
 			dst = append(dst, '\\', c)
-		case c == '\n' && end == '=':
+		case c == '\n' && delimiter == '=':
 			dst = append(dst, `\n`...)
-		case c == '\r' && end == '=':
+		case c == '\r' && delimiter == '=':
 			dst = append(dst, `\r`...)
 		case c < ' ':
 			dst = append(dst, ' ')
