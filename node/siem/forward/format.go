@@ -123,7 +123,8 @@ func cefName(e *event.Event) string {
 	return cmp.Or(e.Text(event.Message), e.Kind)
 }
 
-// appendEscaped appends a CEF value. It escapes backslashes and the delimiter end, and escapes or replaces line breaks.
+// appendEscaped appends a CEF value. It escapes backslashes and the delimiter, which is '|' in the header and '=' in
+// extensions. Line breaks are escaped in extensions, and all other control characters become spaces.
 func appendEscaped(dst []byte, s string, delimiter byte) []byte {
 	for i := range len(s) {
 		switch c := s[i]; {

@@ -49,6 +49,7 @@ func (k *kafka) Send(ctx context.Context, messages [][]byte) (undelivered [][]by
 			continue
 		}
 		undelivered = append(undelivered, r.Record.Value)
+		// A retryable error takes precedence, so ErrRefused is returned only if every failure is permanent.
 		refused := errors.Is(r.Err, kerr.MessageTooLarge) || errors.Is(r.Err, kerr.InvalidRecord)
 		switch {
 		case !refused:
