@@ -55,18 +55,18 @@ func (w *Watch) sample() {
 	defer w.mu.Unlock()
 	next := make(map[string]history, len(list))
 	for _, f := range list {
-		p := w.histories[f.ID]
-		if n := len(p.totals); n == 0 || sum(f.Total) != sum(p.totals[n-1]) {
-			p.changedAt = f.Total.At
+		h := w.histories[f.ID]
+		if n := len(h.totals); n == 0 || sum(f.Total) != sum(h.totals[n-1]) {
+			h.changedAt = f.Total.At
 		}
-		p.totals = append(p.totals[max(0, len(p.totals)-samplesMax):], f.Total)
-		next[f.ID] = p
+		h.totals = append(h.totals[max(0, len(h.totals)-samplesMax):], f.Total)
+		next[f.ID] = h
 	}
 	w.histories = next
 }
 
 // currentFeeds lists the feeds with their current counters, and returns the number of senders omitted.
-func (w *Watch) currentFeeds() (list []api.Feed, more int) {
+func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 	now := time.Now()
 	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
@@ -80,7 +80,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, more int) {
 		})
 	}
 	for _, in := range w.Inputs() {
-		more += max(0, in.Count-len(in.Senders))
+		omitted += max(0, in.Count-len(in.Senders))
 		input := api.Feed{
 			ID:    "input:" + in.Name,
 			Kind:  in.Type,
@@ -108,7 +108,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, more int) {
 			list = append(list, input)
 		}
 	}
-	return list, more
+	return list, omitted
 }
 
 func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
@@ -143,10 +143,10 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {
-		p := w.histories[f.ID]
-		p.evaluate(&f)
-		for i := 1; f.ID == id && i < len(p.totals); i++ {
-			f.Samples = append(f.Samples, sampleDelta(p.totals[i-1], p.totals[i]))
+		h := w.histories[f.ID]
+		h.evaluate(&f)
+		for i := 1; f.ID == id && i < len(h.totals); i++ {
+			f.Samples = append(f.Samples, sampleDelta(h.totals[i-1], h.totals[i]))
 		}
 		out.Feeds = append(out.Feeds, f)
 	}
@@ -158,9 +158,9 @@ func (h history) evaluate(f *api.Feed) {
 	if len(h.totals) == 0 {
 		return
 	}
-	then := h.totals[max(0, len(h.totals)-1-int(time.Minute/sampleInterval))]
-	recent := sampleDelta(then, f.Total)
-	f.Rate = float64(sum(recent)) / max(1, f.Total.At.Sub(then.At).Seconds())
+	minuteAgo := h.totals[max(0, len(h.totals)-1-int(time.Minute/sampleInterval))]
+	recent := sampleDelta(minuteAgo, f.Total)
+	f.Rate = float64(sum(recent)) / max(1, f.Total.At.Sub(minuteAgo.At).Seconds())
 	if f.Last.IsZero() && f.State == "well" {
 		f.Last = h.changedAt
 	}
