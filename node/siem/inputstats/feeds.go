@@ -68,6 +68,7 @@ func (w *Watch) sample() {
 // currentFeeds lists the feeds with their current counters, and returns the number of senders omitted.
 func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 	now := time.Now()
+	// states maps the state of a source or input to that of a feed, in which "well" means healthy.
 	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
 		list = append(list, api.Feed{
@@ -101,6 +102,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 			f.State = "silent"
 			list = append(list, f)
 		}
+		// An input is listed itself only if it has no senders, and it is then waiting for one.
 		if input.State == "well" {
 			input.State = "waiting"
 		}
@@ -115,6 +117,7 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	f.ID = f.ID + ":" + s.Name
 	f.Name = cmp.Or(s.Name, f.Name)
 	f.Last = s.Last
+	// Unread counts the lines that could not be parsed, and Shed those that were dropped.
 	f.Total.Read = saturatingSub(s.Lines, s.Unread+s.Shed)
 	f.Total.Unread = s.Unread
 	f.Total.Lost = s.Shed
@@ -154,6 +157,8 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	return out
 }
 
+// evaluate sets the feed's rate over the last minute. It changes a healthy state to "losing" if data was lost in that
+// time, or to "silent" for a capture source without recent packets.
 func (h history) evaluate(f *api.Feed) {
 	if len(h.totals) == 0 {
 		return
