@@ -41,24 +41,24 @@ type Service struct {
 // Open loads the built-in and this node's configured rules. An invalid rule keeps the node from starting, because it
 // could otherwise disclose personal data.
 func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
-	b := &Service{site: cfg.Site}
+	s := &Service{site: cfg.Site}
 	for _, word := range cfg.Store.Seal {
 		k, _ := privacy.ParseKind(word) // validated with the configuration
-		b.encryptedKinds = append(b.encryptedKinds, k)
+		s.encryptedKinds = append(s.encryptedKinds, k)
 	}
-	b.Seals = privacy.NewSeals(sealer, b.encryptedKinds)
+	s.Seals = privacy.NewSeals(sealer, s.encryptedKinds)
 	var err error
-	b.Builtin, err = privacy.Parse("built in", privacy.Builtin)
+	s.Builtin, err = privacy.Parse("built in", privacy.Builtin)
 	if err != nil {
 		return nil, err
 	}
-	b.localRules, err = ReadMasking(cfg.Masking)
+	s.localRules, err = ReadMasking(cfg.Masking)
 	if err != nil {
 		return nil, err
 	}
-	b.rules.Store(new(b.Builtin.OverriddenBy(b.localRules)))
-	b.Answers, b.Exports = b.Ways(privacy.Answers), b.Ways(privacy.Exports)
-	return b, nil
+	s.rules.Store(new(s.Builtin.OverriddenBy(s.localRules)))
+	s.Answers, s.Exports = s.TransformsFor(privacy.Answers), s.TransformsFor(privacy.Exports)
+	return s, nil
 }
 
 // ReadMasking reads a file of masking rules. An empty name means no rules.
@@ -96,20 +96,20 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	}, refused
 }
 
-// Ways returns a function that gives the current masking for an output, and so follows changes to the rules. The extra
+// TransformsFor returns a function that gives the current masking for an output, and so follows changes to the rules. The extra
 // rules are those of one forwarding target.
-func (s *Service) Ways(where privacy.Where, extra ...privacy.Rule) func() *privacy.Transforms {
-	type made struct {
+func (s *Service) TransformsFor(output privacy.Where, extra ...privacy.Rule) func() *privacy.Transforms {
+	type cacheEntry struct {
 		of   *privacy.Rules
 		ways *privacy.Transforms
 	}
-	var last atomic.Pointer[made]
+	var last atomic.Pointer[cacheEntry]
 	return func() *privacy.Transforms {
 		rules := s.rules.Load()
 		if m := last.Load(); m != nil && m.of == rules {
 			return m.ways
 		}
-		m := &made{rules, append((*rules)[:len(*rules):len(*rules)], extra...).Transforms(where, s.Seals)}
+		m := &cacheEntry{rules, append((*rules)[:len(*rules):len(*rules)], extra...).Transforms(output, s.Seals)}
 		last.Store(m)
 		return m.ways
 	}
@@ -118,13 +118,13 @@ func (s *Service) Ways(where privacy.Where, extra ...privacy.Rule) func() *priva
 // MaskAlert masks the event data that an alert quotes, in the same way as query answers. Alerts are replicated upward,
 // and a site above chooses the rules that raise them.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
-	c := privacy.NewMasker(s.Answers())
-	c.Start(e)
-	a.Line, a.Entity = string(c.Text(nil, event.EventOriginal, []byte(a.Line))),
-		string(c.Text(nil, 0, []byte(a.Entity)))
+	masker := privacy.NewMasker(s.Answers())
+	masker.Start(e)
+	a.Line, a.Entity = string(masker.Text(nil, event.EventOriginal, []byte(a.Line))),
+		string(masker.Text(nil, 0, []byte(a.Entity)))
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
 		for i, text := range reasons {
-			reasons[i] = string(c.Text(nil, 0, []byte(text)))
+			reasons[i] = string(masker.Text(nil, 0, []byte(text)))
 		}
 	}
 }

@@ -11,8 +11,8 @@ import (
 // Traffic returns a copy of sampled traffic for a dry run by a site above, masked like query answers. The result is
 // empty if the rules cannot be applied to packets.
 func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
-	ways := s.Answers()
-	if !ways.MasksPackets() {
+	transforms := s.Answers()
+	if !transforms.MasksPackets() {
 		return recent.Traffic{}
 	}
 	runs := t.Runs
@@ -23,9 +23,9 @@ func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
 			f.Data = bytes.Clone(f.Data)
 			p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
 			if len(p.Payload) > 0 {
-				ways.Overwrite(p.Payload)
+				transforms.Overwrite(p.Payload)
 			} else if p.Fragment {
-				ways.Overwrite(p.IPPayload)
+				transforms.Overwrite(p.IPPayload)
 			}
 			t.Runs[i] = append(t.Runs[i], f)
 		}

@@ -53,7 +53,7 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Masking = m.masking.Ways(privacy.Sharing, rules...)
+	cfg.Masking = m.masking.TransformsFor(privacy.Sharing, rules...)
 	if c.Format == "cef" {
 		cfg.Form = forward.CEF(m.Version)
 	}
