@@ -35,6 +35,7 @@ type Service struct {
 	localRules     privacy.Rules // from the configured masking_file
 	rules          atomic.Pointer[privacy.Rules]
 
+	// Answers and Exports return the current masking for query results and for exported files.
 	Answers, Exports func() *privacy.Transforms
 }
 
@@ -96,8 +97,8 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	}, refused
 }
 
-// TransformsFor returns a function that gives the current masking for an output, and so follows changes to the rules. The extra
-// rules are those of one forwarding target.
+// TransformsFor returns a function that gives the current masking for an output, and so follows changes to the rules.
+// The extra rules are those of one forwarding target.
 func (s *Service) TransformsFor(output privacy.Where, extra ...privacy.Rule) func() *privacy.Transforms {
 	type cacheEntry struct {
 		of   *privacy.Rules
