@@ -18,16 +18,16 @@ import (
 
 // loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules.
 func (j *job) loadDetectors() error {
-	wanted := maps.Clone(j.s.digests) // digests needed by filemd5 and similar keywords
+	wanted := maps.Clone(j.opts.digests) // digests needed by filemd5 and similar keywords
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
-	if j.s.eve != "" && j.s.types.Has("fileinfo") || j.s.extract != "" {
+	if j.opts.eve != "" && j.opts.types.Has("fileinfo") || j.opts.extract != "" {
 		wanted["md5"] = true
 		wanted["sha256"] = true
 	}
-	if len(j.s.indicators) > 0 {
-		set, err := readIndicators(j.s.indicators)
+	if len(j.opts.indicators) > 0 {
+		set, err := readIndicators(j.opts.indicators)
 		if err != nil {
 			return err
 		}
@@ -36,11 +36,11 @@ func (j *job) loadDetectors() error {
 		}
 		j.extraDetectors = append(j.extraDetectors, intel.NewDetector(set))
 	}
-	if j.s.builtin {
+	if j.opts.builtin {
 		j.extraDetectors = append(j.extraDetectors, webattack.New(nil))
 	}
-	if len(j.s.yara) > 0 {
-		set, err := readYARA(j.s.yara)
+	if len(j.opts.yara) > 0 {
+		set, err := readYARA(j.opts.yara)
 		if err != nil {
 			return err
 		}

@@ -25,7 +25,7 @@ import (
 
 // job is one run of the command: an engine, its workers and its outputs.
 type job struct {
-	s      *settings
+	opts   *settings
 	eng    *engine.Engine
 	set    atomic.Pointer[signature.Set]
 	names  *signature.Names
@@ -58,7 +58,7 @@ type job struct {
 
 // worker is one packet pipeline with its detectors and loggers.
 type worker struct {
-	j        *job
+	job      *job
 	detector *engine.Worker
 	pipe     *pipeline.Pipeline
 	log      *eve.Logger
@@ -69,35 +69,35 @@ type worker struct {
 }
 
 // newJob loads the detectors and opens the outputs. It starts nothing.
-func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
-	j := &job{s: s, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
+func newJob(opts *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
+	j := &job{opts: opts, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
 	j.set.Store(set)
 	if err := j.loadDetectors(); err != nil {
 		return nil, err
 	}
 	j.eng = engine.New(j.ruleset(set))
 	switch {
-	case s.eve == "-":
+	case opts.eve == "-":
 		j.eveOut = eve.NewOutput(bufio.NewWriterSize(stdout, 1<<18))
-	case s.eve != "":
-		f, err := os.OpenFile(s.eve, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o640) //nolint:gosec // named by the operator; readable by the group that collects logs
+	case opts.eve != "":
+		f, err := os.OpenFile(opts.eve, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o640) //nolint:gosec // named by the operator; readable by the group that collects logs
 		if err != nil {
 			return nil, fmt.Errorf("EVE file: %w", err)
 		}
 		j.eveFile, j.eveOut = f, eve.NewOutput(bufio.NewWriterSize(f, 1<<18))
 	}
-	if s.eve != "-" {
+	if opts.eve != "-" {
 		j.alertsTo = bufio.NewWriterSize(stdout, 1<<16)
 	}
-	if s.extract != "" {
-		store, err := file.OpenStore(file.StoreConfig{Dir: s.extract})
+	if opts.extract != "" {
+		store, err := file.OpenStore(file.StoreConfig{Dir: opts.extract})
 		if err != nil {
 			return nil, fmt.Errorf("extract: %w", err)
 		}
 		j.store = store
 	}
-	if s.evidence != "" {
-		store, err := evidence.NewStore(evidence.StoreConfig{Dir: s.evidence})
+	if opts.evidence != "" {
+		store, err := evidence.NewStore(evidence.StoreConfig{Dir: opts.evidence})
 		if err != nil {
 			return nil, err
 		}
@@ -114,7 +114,7 @@ func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
 
 // config returns the configuration of each worker's pipeline.
 func (j *job) config() pipeline.Config {
-	cfg := j.s.pipeline()
+	cfg := j.opts.pipeline()
 	cfg.Budget = j.budget
 	cfg.Frames = j.eng.Frames
 	if len(j.digests) > 0 || j.store != nil {
@@ -125,31 +125,31 @@ func (j *job) config() pipeline.Config {
 
 // newWorker creates a worker and adds it to the job.
 func (j *job) newWorker() *worker {
-	l := &worker{j: j}
-	l.detector = j.eng.NewWorker(l.handleAlert)
-	insp := []pipeline.Inspector{l.detector}
+	w := &worker{job: j}
+	w.detector = j.eng.NewWorker(w.handleAlert)
+	inspectors := []pipeline.Inspector{w.detector}
 	if j.evidence != nil {
-		l.recorder = j.evidence.NewRecorder()
-		insp = []pipeline.Inspector{l.recorder, l.detector}
+		w.recorder = j.evidence.NewRecorder()
+		inspectors = []pipeline.Inspector{w.recorder, w.detector}
 	}
 	if j.eveOut != nil {
-		l.log = eve.NewLogger(eve.Config{
-			Types:     j.s.types,
-			Interface: j.s.iface,
-			Payload:   j.s.payload,
-			Packet:    j.s.packet,
+		w.log = eve.NewLogger(eve.Config{
+			Types:     j.opts.types,
+			Interface: j.opts.iface,
+			Payload:   j.opts.payload,
+			Packet:    j.opts.packet,
 		}, j.eveOut)
-		insp = append(insp, l.log)
+		inspectors = append(inspectors, w.log)
 	}
 	var sink pipeline.Sink
 	if j.store != nil {
 		sink = discardSink{} // files are stored only when their event is emitted, which needs a sink
 	}
-	l.pipe = pipeline.New(j.config(), insp, sink)
+	w.pipe = pipeline.New(j.config(), inspectors, sink)
 	j.workersMu.Lock()
-	j.workers = append(j.workers, l)
+	j.workers = append(j.workers, w)
 	j.workersMu.Unlock()
-	return l
+	return w
 }
 
 // discardSink discards events.
@@ -159,7 +159,7 @@ func (discardSink) Event(*event.Event) {}
 
 // handleAlert writes one of this worker's alerts to the outputs.
 func (w *worker) handleAlert(a *alert.Alert) {
-	j := w.j
+	j := w.job
 	j.alerts.Add(1)
 	if w.log != nil {
 		w.log.Alert(eveAlert(a))
@@ -178,12 +178,12 @@ func (w *worker) handleAlert(a *alert.Alert) {
 	if j.alertsTo == nil {
 		return
 	}
-	line, err := appendAlert(w.line[:0], a, j.s.json)
+	line, err := appendAlert(w.line[:0], a, j.opts.json)
 	w.line = line
 	if err == nil {
 		j.alertsMu.Lock()
 		_, err = j.alertsTo.Write(line)
-		if err == nil && j.s.iface != "" { // a user is watching the live capture
+		if err == nil && j.opts.iface != "" { // a user is watching the live capture
 			err = j.alertsTo.Flush()
 		}
 		j.alertsMu.Unlock()
@@ -234,7 +234,7 @@ func (j *job) run(ctx context.Context) error {
 	interrupted := ctx.Err()
 	stop()
 	background.Wait()
-	if j.s.iface != "" {
+	if j.opts.iface != "" {
 		interrupted = nil
 	}
 	return errors.Join(err, interrupted)
@@ -242,14 +242,14 @@ func (j *job) run(ctx context.Context) error {
 
 // close flushes and closes all outputs.
 func (j *job) close() error {
-	for _, l := range j.workers {
-		if l.log != nil {
-			if err := l.log.Flush(); err != nil {
+	for _, w := range j.workers {
+		if w.log != nil {
+			if err := w.log.Flush(); err != nil {
 				j.fail(err)
 			}
 		}
-		if l.recorder != nil {
-			j.evidence.Release(l.recorder)
+		if w.recorder != nil {
+			j.evidence.Release(w.recorder)
 		}
 	}
 	if j.evidence != nil {
@@ -257,8 +257,8 @@ func (j *job) close() error {
 			j.fail(err)
 		}
 	}
-	if j.eveOut != nil && j.s.types.Has("stats") {
-		eve.WriteStats(j.eveOut, j.s.iface, j.totals())
+	if j.eveOut != nil && j.opts.types.Has("stats") {
+		eve.WriteStats(j.eveOut, j.opts.iface, j.totals())
 	}
 	if err := j.saveState(); err != nil {
 		j.fail(err)

@@ -59,12 +59,12 @@ type rawFlags struct {
 	seconds                  int
 }
 
-func (s *settings) flags(x *rawFlags) *flag.FlagSet {
+func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set := flag.NewFlagSet("detect", flag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	set.Usage = func() {}
-	set.Var(&x.rules, "rules", "")
-	set.Var(&x.pcaps, "pcap", "")
+	set.Var(&raw.rules, "rules", "")
+	set.Var(&raw.pcaps, "pcap", "")
 	set.StringVar(&s.iface, "interface", "", "")
 	set.StringVar(&s.filter, "filter", "", "")
 	set.IntVar(&s.workers, "workers", 1, "")
@@ -75,24 +75,24 @@ func (s *settings) flags(x *rawFlags) *flag.FlagSet {
 	set.StringVar(&s.homeNet, "home-net", "", "")
 	set.StringVar(&s.external, "external-net", "!$HOME_NET", "")
 	set.Var(Pairs(s.vars), "var", "")
-	set.StringVar(&x.vars, "vars", "", "")
+	set.StringVar(&raw.vars, "vars", "", "")
 	set.BoolVar(&s.checksums, "checksum-validation", true, "")
 	set.BoolVar(&s.midstream, "midstream", false, "")
 	set.BoolVar(&s.async, "async-oneside", false, "")
 	set.Var(repairFlag{&s.repairs}, "repair", "")
 	set.StringVar(&s.thresholds, "threshold-file", "", "")
 	set.StringVar(&s.categories, "reputation-categories", "", "")
-	set.Var(&x.reputation, "reputation", "")
-	set.Var(&x.indicators, "indicators", "")
-	set.Var(&x.yara, "yara", "")
+	set.Var(&raw.reputation, "reputation", "")
+	set.Var(&raw.indicators, "indicators", "")
+	set.Var(&raw.yara, "yara", "")
 	set.StringVar(&s.state, "state-dir", "", "")
 	set.StringVar(&s.eve, "eve", "", "")
-	set.StringVar(&x.types, "eve-types", "all", "")
+	set.StringVar(&raw.types, "eve-types", "all", "")
 	set.BoolVar(&s.payload, "eve-payload", false, "")
 	set.BoolVar(&s.packet, "eve-packet", false, "")
 	set.StringVar(&s.evidence, "evidence", "", "")
 	set.StringVar(&s.extract, "extract", "", "")
-	set.IntVar(&x.seconds, "stats", 0, "")
+	set.IntVar(&raw.seconds, "stats", 0, "")
 	set.IntVar(&s.top, "top", 10, "")
 	return set
 }
@@ -100,8 +100,8 @@ func (s *settings) flags(x *rawFlags) *flag.FlagSet {
 // parse parses the command line. flag.ErrHelp means that help was requested and printed.
 func parse(args []string, stdout io.Writer) (*settings, error) {
 	s := &settings{vars: Pairs{}}
-	var x rawFlags
-	set := s.flags(&x)
+	var raw rawFlags
+	set := s.flags(&raw)
 	if err := set.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			_, _ = io.WriteString(stdout, usageFor(stdout)) // there is nowhere to report an error
@@ -109,26 +109,26 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 		}
 		return nil, errors.New(strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
 	}
-	s.rules = x.rules
-	s.pcaps = x.pcaps
-	s.reputation = x.reputation
-	s.indicators = x.indicators
-	s.yara = x.yara
+	s.rules = raw.rules
+	s.pcaps = raw.pcaps
+	s.reputation = raw.reputation
+	s.indicators = raw.indicators
+	s.yara = raw.yara
 	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both result from capturing on the sending host
-	s.stats = time.Duration(x.seconds) * time.Second
+	s.stats = time.Duration(raw.seconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))
 	}
 	var err error
-	s.types, err = eve.ParseTypes(x.types)
+	s.types, err = eve.ParseTypes(raw.types)
 	if err != nil {
 		return nil, fmt.Errorf("--eve-types: %w", err)
 	}
-	if err := s.check(x.types != "all", x.seconds); err != nil {
+	if err := s.check(raw.types != "all", raw.seconds); err != nil {
 		return nil, err
 	}
-	if x.vars != "" {
-		err = s.readVars(x.vars)
+	if raw.vars != "" {
+		err = s.readVars(raw.vars)
 		set.Visit(func(f *flag.Flag) { // the command line overrides the file
 			switch f.Name {
 			case "home-net":

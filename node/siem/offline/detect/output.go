@@ -110,15 +110,15 @@ type ruleCount struct {
 }
 
 // topRules lists the rules with the most alerts. Rules removed by a reload have no message.
-func (j *job) topRules() (list []ruleCount, all int) {
+func (j *job) topRules() (list []ruleCount, total int) {
 	hits := j.eng.Hits()
-	wanted := map[[2]uint32]int{}
-	for _, h := range hits[:min(len(hits), j.s.top)] {
-		wanted[[2]uint32{h.Rule.GID, h.Rule.SID}] = len(list)
+	indexByRule := map[[2]uint32]int{}
+	for _, h := range hits[:min(len(hits), j.opts.top)] {
+		indexByRule[[2]uint32{h.Rule.GID, h.Rule.SID}] = len(list)
 		list = append(list, ruleCount{id: fmt.Sprintf("%d:%d", h.Rule.GID, h.Rule.SID), alerts: h.Alerts})
 	}
 	j.set.Load().Rules(func(m *signature.Meta) {
-		if i, ok := wanted[[2]uint32{m.GID, m.SID}]; ok {
+		if i, ok := indexByRule[[2]uint32{m.GID, m.SID}]; ok {
 			list[i].id = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev)
 			list[i].msg = m.Msg
 		}

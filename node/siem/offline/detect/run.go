@@ -32,11 +32,11 @@ func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 // Run runs the command and returns its exit code. Alerts go to stdout, and everything else to stderr.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	s, err := parse(args, stdout)
-	var file *fileError
+	var fileErr *fileError
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return exitDone
-	case errors.As(err, &file):
+	case errors.As(err, &fileErr):
 		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	case err != nil:
@@ -74,8 +74,8 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	if closeErr := j.close(); err == nil {
 		err = closeErr
 	}
-	sum := j.summary()
-	sum.print(stderr)
+	summary := j.summary()
+	summary.print(stderr)
 	return err
 }
 
@@ -121,13 +121,13 @@ func Traffic(
 	cfg pipeline.Config,
 	emit func(*alert.Alert) error,
 ) (Summary, error) {
-	var sum Summary
-	var failed error
+	var summary Summary
+	var firstErr error
 	eng := engine.New(&engine.Ruleset{Detectors: []engine.Detector{signature.NewDetector(set, &signature.Shared{})}})
 	worker := eng.NewWorker(func(a *alert.Alert) {
-		sum.Alerts++
-		if err := emit(a); err != nil && failed == nil {
-			failed = err
+		summary.Alerts++
+		if err := emit(a); err != nil && firstErr == nil {
+			firstErr = err
 		}
 	})
 	cfg.Frames = eng.Frames
@@ -137,13 +137,13 @@ func Traffic(
 		src := source.PcapFile(name, source.FileOptions{})
 		err := pipe.Run(ctx, src)
 		if src.Counters().Truncated > 0 {
-			sum.Truncated = append(sum.Truncated, name)
+			summary.Truncated = append(summary.Truncated, name)
 		}
 		if err != nil {
-			failed = errors.Join(failed, err)
+			firstErr = errors.Join(firstErr, err)
 			break
 		}
 	}
-	sum.addPipelineStats(cfg, pipe.Stats(), time.Since(begun))
-	return sum, errors.Join(failed, ctx.Err())
+	summary.addPipelineStats(cfg, pipe.Stats(), time.Since(begun))
+	return summary, errors.Join(firstErr, ctx.Err())
 }

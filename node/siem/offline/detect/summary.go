@@ -78,7 +78,7 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 func (j *job) summary() Summary {
 	t := j.totals()
 	var s Summary
-	s.addPipelineStats(j.s.pipeline(), t.Pipeline, j.elapsed)
+	s.addPipelineStats(j.opts.pipeline(), t.Pipeline, j.elapsed)
 	s.Alerts = t.Alerts
 	s.Loaded = t.RulesLoaded
 	s.Refused = t.RulesRefused
@@ -90,17 +90,17 @@ func (j *job) summary() Summary {
 	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Lost()
 	if j.eveOut != nil {
 		s.records = j.eveOut.Lines()
-		s.eveFile = j.s.eve
+		s.eveFile = j.opts.eve
 	}
 	s.rules, s.ruleCount = j.topRules()
 	if j.store != nil {
 		st := j.store.Stats()
-		s.store, s.storeDir = &st, j.s.extract
+		s.store, s.storeDir = &st, j.opts.extract
 	}
 	if j.evidence != nil {
 		st := j.evidence.Stats()
 		s.evidence = &st
-		s.evidenceDir = j.s.evidence
+		s.evidenceDir = j.opts.evidence
 	}
 	return s
 }
@@ -113,59 +113,59 @@ func (s *Summary) print(w io.Writer) {
 		rate = float64(s.Packets) / seconds
 	}
 	var text strings.Builder
-	b := localize.WithLanguageOf(w, &text)
-	localize.Fprintf(b, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
+	out := localize.WithLanguageOf(w, &text)
+	localize.Fprintf(out, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
 		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, formatElapsed(s.Elapsed), rate)
 	if len(s.rules) > 0 {
-		localize.Fprintf(b, "rules that alerted: %d", s.ruleCount)
+		localize.Fprintf(out, "rules that alerted: %d", s.ruleCount)
 		if len(s.rules) < s.ruleCount {
-			localize.Fprintf(b, ", the first %d", len(s.rules))
+			localize.Fprintf(out, ", the first %d", len(s.rules))
 		}
 		text.WriteString("\n")
 		for _, r := range s.rules {
-			localize.Fprintf(b, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
+			localize.Fprintf(out, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
 		}
 	}
 	if len(s.protocols) > 0 {
-		localize.Fprintf(b, "flows by protocol: %s\n",
-			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(b, " transactions)")))
+		localize.Fprintf(out, "flows by protocol: %s\n",
+			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(out, " transactions)")))
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
-		localize.Fprintf(b, "%d EVE records in %s\n", s.records, s.eveFile)
+		localize.Fprintf(out, "%d EVE records in %s\n", s.records, s.eveFile)
 	}
 	if s.store != nil {
-		localize.Fprintf(b,
+		localize.Fprintf(out,
 			"files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
 			s.storeDir, s.store.Written, s.store.Known, s.store.Refused)
 		if s.store.Failed > 0 {
-			localize.Fprintf(b, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed,
+			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed,
 				s.storeDir)
 		}
 	}
 	if s.evidence != nil {
-		localize.Fprintf(b,
+		localize.Fprintf(out,
 			"evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
 			s.evidenceDir, s.evidence.Written, s.evidence.Joined, s.evidence.Refused+s.evidence.Lost+s.evidence.Failed)
 	}
-	s.printLosses(b)
+	s.printLosses(out)
 	_, _ = io.WriteString(w, text.String()) // there is nowhere to report an error
 }
 
 // printLosses reports the traffic that was not inspected, and why.
-func (s *Summary) printLosses(b io.Writer) {
+func (s *Summary) printLosses(out io.Writer) {
 	for _, name := range s.Truncated {
-		localize.Fprintf(b, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
+		localize.Fprintf(out, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
 	}
 	if s.filtered > 0 {
-		localize.Fprintf(b, "%d packets were left out by the filter\n", s.filtered)
+		localize.Fprintf(out, "%d packets were left out by the filter\n", s.filtered)
 	}
 	if s.kernelDrops > 0 {
-		localize.Fprintf(b,
+		localize.Fprintf(out,
 			"%d packets were dropped by the kernel before they could be read: give more --workers or a narrower --filter\n",
 			s.kernelDrops)
 	}
 	if s.Invalid > 0 {
-		localize.Fprintf(b, "%d packets could not be decoded\n", s.Invalid)
+		localize.Fprintf(out, "%d packets could not be decoded\n", s.Invalid)
 	}
 	if len(s.malformed) > 0 {
 		names := slices.SortedFunc(maps.Keys(s.malformed), func(x, y string) int {
@@ -174,32 +174,32 @@ func (s *Summary) printLosses(b io.Writer) {
 		for i, name := range names {
 			names[i] = fmt.Sprintf("%s %d", name, s.malformed[name])
 		}
-		localize.Fprintf(b, "anomalies in packets: %s\n", strings.Join(names, ", "))
+		localize.Fprintf(out, "anomalies in packets: %s\n", strings.Join(names, ", "))
 	}
 	if s.evicted > 0 {
-		localize.Fprintf(b, "%d flows were evicted early because the flow table was full\n", s.evicted)
+		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.evicted)
 	}
 	if s.txLost > 0 {
-		localize.Fprintf(b,
+		localize.Fprintf(out,
 			"%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
 	}
 	if s.searchesCut > 0 {
-		localize.Fprintf(b,
+		localize.Fprintf(out,
 			"%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n",
 			s.searchesCut)
 	}
 	if s.hostStateEvicted > 0 {
-		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n",
+		localize.Fprintf(out, "%d counts and bits of hosts were forgotten early because there were too many\n",
 			s.hostStateEvicted)
 	}
 	if s.budget.Times > 0 {
-		localize.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
+		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
 			s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
 	}
 	if s.BadChecksum > 0 {
-		localize.Fprintf(b,
+		localize.Fprintf(out,
 			"%d TCP segments with a wrong checksum were not used; if the capture was taken on a host that leaves checksums to its card, "+
 				"give --checksum-validation=false\n", s.BadChecksum)
 	}
-	writeFaults(b, s.faults)
+	writeFaults(out, s.faults)
 }

@@ -23,19 +23,19 @@ import (
 
 // processTraffic runs the captures, or the interface's traffic, through the workers.
 func (j *job) processTraffic(ctx context.Context) error {
-	if j.s.iface != "" {
+	if j.opts.iface != "" {
 		return j.runLive(ctx)
 	}
-	src := source.PcapFiles(j.s.pcaps, source.FileOptions{Filter: j.s.filter})
+	src := source.PcapFiles(j.opts.pcaps, source.FileOptions{Filter: j.opts.filter})
 	j.setSources(src)
 	var err error
-	if j.s.workers == 1 {
+	if j.opts.workers == 1 {
 		err = j.newWorker().run(ctx, src)
 	} else {
 		err = j.runParallel(ctx, src)
 	}
 	if src.Counters().Truncated > 0 {
-		j.truncated = []string{strings.Join(j.s.pcaps, ", ")}
+		j.truncated = []string{strings.Join(j.opts.pcaps, ", ")}
 	}
 	return err
 }
@@ -46,26 +46,26 @@ func (j *job) processTraffic(ctx context.Context) error {
 func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	jobWorkers := make([]*worker, workerCount(j.s.workers, j.s.unordered))
+	jobWorkers := make([]*worker, workerCount(j.opts.workers, j.opts.unordered))
 	workers := make([]spread.Worker, len(jobWorkers))
 	for i := range jobWorkers {
 		jobWorkers[i] = j.newWorker()
 		jobWorkers[i].stop = stop
 		workers[i] = jobWorkers[i]
 	}
-	s, err := spread.New(workers)
+	spreader, err := spread.New(workers)
 	if err != nil {
 		return err
 	}
-	s.Limit(j.s.workers)
-	if j.s.unordered {
-		s.Unordered()
+	spreader.Limit(j.opts.workers)
+	if j.opts.unordered {
+		spreader.Unordered()
 	} else {
-		for i, l := range jobWorkers {
-			l.detector.Gate(s.Gate(i))
+		for i, w := range jobWorkers {
+			w.detector.Gate(spreader.Gate(i))
 		}
 	}
-	if err := s.Run(ctx, src); err != nil {
+	if err := spreader.Run(ctx, src); err != nil {
 		return err
 	}
 	return j.outputError()
@@ -81,7 +81,7 @@ func workerCount(threads int, unordered bool) int {
 
 // FrameAt implements spread.Worker.
 func (w *worker) FrameAt(number uint64, f *source.Frame) {
-	if w.j.checkOutput() != nil { // the output has failed
+	if w.job.checkOutput() != nil { // the output has failed
 		w.stop()
 		return
 	}
@@ -107,8 +107,8 @@ func (j *job) setSources(sources ...source.Source) {
 
 // runLive captures from the interface, with one worker for each ring.
 func (j *job) runLive(ctx context.Context) error {
-	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{
-		Filter: j.s.filter,
+	sources := source.Live(j.opts.iface, j.opts.workers, source.LiveOptions{
+		Filter: j.opts.filter,
 		Notice: j.reportInterfaceState,
 	})
 	j.setSources(sources...)
@@ -117,15 +117,15 @@ func (j *job) runLive(ctx context.Context) error {
 	errs := make([]error, len(sources))
 	var group sync.WaitGroup
 	for i, src := range sources {
-		l := j.newWorker()
+		w := j.newWorker()
 		group.Go(func() {
-			errs[i] = l.run(ctx, src)
+			errs[i] = w.run(ctx, src)
 			if errs[i] != nil {
 				stop() // a failed ring stops the others
 			}
 		})
 	}
-	localize.Fprintf(j.stderr, "listening on %s with %d worker(s); Ctrl-C ends\n", j.s.iface, len(sources))
+	localize.Fprintf(j.stderr, "listening on %s with %d worker(s); Ctrl-C ends\n", j.opts.iface, len(sources))
 	group.Wait()
 	return errors.Join(errs...)
 }
@@ -136,32 +136,32 @@ func (j *job) reportInterfaceState(err error) {
 		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", err)
 		return
 	}
-	localize.Fprintf(j.stderr, "%s is captured again\n", j.s.iface)
+	localize.Fprintf(j.stderr, "%s is captured again\n", j.opts.iface)
 }
 
 // run feeds the worker until the source ends, then ends all flows.
 func (w *worker) run(ctx context.Context, src source.Source) error {
-	live := w.j.s.iface != ""
-	var written time.Time
+	live := w.job.opts.iface != ""
+	var lastFlush time.Time
 	err := src.Run(ctx, func(f *source.Frame) error {
 		if w.recorder != nil {
 			w.recorder.Frame(f)
 		}
 		w.pipe.Frame(f)
 		w.now.Store(f.Time.UnixNano())
-		if live && w.log != nil && f.Time.Sub(written) >= time.Second { // a reader may be following the EVE file
-			written = f.Time
-			if err := errors.Join(w.log.Flush(), w.j.eveOut.Flush()); err != nil {
-				w.j.fail(err)
+		if live && w.log != nil && f.Time.Sub(lastFlush) >= time.Second { // a reader may be following the EVE file
+			lastFlush = f.Time
+			if err := errors.Join(w.log.Flush(), w.job.eveOut.Flush()); err != nil {
+				w.job.fail(err)
 			}
 		}
-		return w.j.checkOutput()
+		return w.job.checkOutput()
 	})
 	w.pipe.Flush()
 	if err != nil && !errors.Is(err, errWriting) {
 		return fmt.Errorf("reading packets: %w", err)
 	}
-	return w.j.outputError()
+	return w.job.outputError()
 }
 
 // errWriting stops a source after the output has failed.
@@ -179,7 +179,7 @@ func (j *job) checkOutput() error {
 // rules stay. It closes ready once the signal handler is installed.
 func (j *job) reloadOnSignal(ctx context.Context, ready chan<- struct{}) {
 	hup := make(chan os.Signal, 1)
-	if len(j.s.rules) > 0 {
+	if len(j.opts.rules) > 0 {
 		signal.Notify(hup, syscall.SIGHUP)
 		defer signal.Stop(hup)
 	}
@@ -199,7 +199,7 @@ func (j *job) reload() {
 	if err := j.saveState(); err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: %v\n", err)
 	}
-	set, refusals, err := loadNamed(j.s, j.names)
+	set, refusals, err := loadNamed(j.opts, j.names)
 	if err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: rules not reloaded, the old ones stay in force: %v\n", err)
 		return
@@ -208,15 +208,15 @@ func (j *job) reload() {
 	j.set.Store(set)
 	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals),
 		time.Since(begun).Round(time.Millisecond))
-	printRefusals(j.stderr, refusals, j.s.refused)
+	printRefusals(j.stderr, refusals, j.opts.refused)
 }
 
 // reportStats prints statistics periodically.
 func (j *job) reportStats(ctx context.Context) {
-	if j.s.stats <= 0 {
+	if j.opts.stats <= 0 {
 		return
 	}
-	tick := time.NewTicker(j.s.stats)
+	tick := time.NewTicker(j.opts.stats)
 	defer tick.Stop()
 	var before uint64
 	for {
@@ -226,14 +226,14 @@ func (j *job) reportStats(ctx context.Context) {
 		case <-tick.C:
 		}
 		t := j.totals()
-		rate := float64(t.Pipeline.Packets-before) / j.s.stats.Seconds()
+		rate := float64(t.Pipeline.Packets-before) / j.opts.stats.Seconds()
 		before = t.Pipeline.Packets
 		localize.Fprintf(j.stderr,
 			"stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
 			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate,
 			t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
-		if j.eveOut != nil && j.s.types.Has("stats") {
-			eve.WriteStats(j.eveOut, j.s.iface, t)
+		if j.eveOut != nil && j.opts.types.Has("stats") {
+			eve.WriteStats(j.eveOut, j.opts.iface, t)
 		}
 	}
 }
@@ -249,9 +249,9 @@ func (j *job) totals() *eve.Totals {
 	}
 	j.workersMu.Lock()
 	defer j.workersMu.Unlock()
-	for i, l := range j.workers {
-		t.Pipeline = pipeline.Sum(t.Pipeline, l.pipe.Stats())
-		if at := l.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
+	for i, w := range j.workers {
+		t.Pipeline = pipeline.Sum(t.Pipeline, w.pipe.Stats())
+		if at := w.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
 			t.At = time.Unix(0, at)
 		}
 	}
