@@ -32,7 +32,7 @@ type job struct {
 	shared *signature.Shared
 	stderr io.Writer
 
-	alertsTo       *bufio.Writer // nil when EVE is written to standard output
+	alertsTo       *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
 	alertsMu       sync.Mutex
 	eveOut         *eve.Output
 	eveFile        *os.File
@@ -165,6 +165,7 @@ func (w *worker) handleAlert(a *alert.Alert) {
 		w.log.Alert(eveAlert(a))
 	}
 	if w.recorder != nil {
+		// Save the packets of the alert's flow as evidence.
 		w.recorder.Cut(evidence.Request{
 			ID:      a.ID,
 			Rule:    uint64(a.GID)<<32 | uint64(a.SID),

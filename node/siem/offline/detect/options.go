@@ -15,13 +15,14 @@ import (
 
 // settings holds the parsed command line.
 type settings struct {
-	rules      []string
-	pcaps      []string
-	iface      string
-	filter     string
-	workers    int
-	unordered  bool
-	json       bool
+	rules     []string
+	pcaps     []string
+	iface     string
+	filter    string
+	workers   int
+	unordered bool
+	json      bool
+	// refused lists every refused rule instead of a summary.
 	refused    bool
 	homeNet    string
 	external   string

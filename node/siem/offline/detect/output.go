@@ -109,7 +109,8 @@ type ruleCount struct {
 	alerts uint64
 }
 
-// topRules lists the rules with the most alerts. Rules removed by a reload have no message.
+// topRules lists the rules with the most alerts, and returns the total number of rules that alerted. Rules removed by a
+// reload have no message.
 func (j *job) topRules() (list []ruleCount, total int) {
 	hits := j.eng.Hits()
 	indexByRule := map[[2]uint32]int{}

@@ -13,7 +13,7 @@ type reputation struct {
 	knownIDs map[uint8]bool
 	addrs    map[netip.Addr]map[uint8]uint8
 	networks map[netip.Prefix]map[uint8]uint8
-	lengths  map[int]bool // prefix lengths in use, IPv6 counted from 256
+	lengths  map[int]bool // prefix lengths in use; 256 is added to those of IPv6
 }
 
 // readReputation loads the category file and the lists.

@@ -58,6 +58,7 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	}
 	var list []count
 	for i, n := range st.FlowsByApp {
+		// The first two entries are not protocols: they count flows whose protocol is unknown or was not recognized.
 		if name := appName(i); n > 0 && i > 1 {
 			list = append(list, count{name, n, st.Transactions[i]})
 		}
