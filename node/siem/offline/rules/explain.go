@@ -51,23 +51,23 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	if err != nil {
 		return err
 	}
-	e, err := signature.NewExplainer(sources, opt, gid, sid)
+	explainer, err := signature.NewExplainer(sources, opt, gid, sid)
 	if err != nil {
 		return err
 	}
-	stats, err := f.run(ctx, e)
+	stats, err := f.run(ctx, explainer)
 	if err != nil {
 		return err
 	}
 	out := bufio.NewWriter(stdout)
-	x := e.Explain()
+	explanation := explainer.Explain()
 	if f.json {
 		enc := json.NewEncoder(out)
 		enc.SetEscapeHTML(false)
-		err = enc.Encode(x)
+		err = enc.Encode(explanation)
 	} else {
 		p := &printer{w: localize.WithLanguageOf(stdout, out)}
-		p.explanation(x, attempts)
+		p.explanation(explanation, attempts)
 		if stats.BadChecksum > 0 {
 			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false",
 				stats.BadChecksum)
@@ -105,14 +105,14 @@ func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, er
 
 // parseRuleID parses SID or GID:SID.
 func parseRuleID(text string) (gid, sid uint32, err error) {
-	g, s, both := strings.Cut(text, ":")
+	gidText, sidText, both := strings.Cut(text, ":")
 	if !both {
-		g, s = "1", text
+		gidText, sidText = "1", text
 	}
-	x, err1 := strconv.ParseUint(g, 10, 32)
-	y, err2 := strconv.ParseUint(s, 10, 32)
-	if err1 != nil || err2 != nil || y == 0 {
+	parsedGID, err1 := strconv.ParseUint(gidText, 10, 32)
+	parsedSID, err2 := strconv.ParseUint(sidText, 10, 32)
+	if err1 != nil || err2 != nil || parsedSID == 0 {
 		return 0, 0, usagef("%q is no rule: want its SID, such as 2028765, or GID:SID", text)
 	}
-	return uint32(x), uint32(y), nil
+	return uint32(parsedGID), uint32(parsedSID), nil
 }

@@ -21,27 +21,27 @@ func (p *printer) sprintf(format string, args ...any) string {
 
 func (p *printer) message(text string) string { return localize.Message(p.w, text) }
 
-func (p *printer) explanation(x *signature.Explanation, attempts int) {
-	p.line("%s", p.verdict(x))
-	m := &x.Meta
+func (p *printer) explanation(ex *signature.Explanation, attempts int) {
+	p.line("%s", p.verdict(ex))
+	m := &ex.Meta
 	p.line("")
 	p.line("rule %d:%d:%d  %s", m.GID, m.SID, m.Rev, m.Msg)
 	p.line("     %s:%d", m.File, m.Line)
-	p.wrap(x.Rule, 5, 150)
-	for i := range x.Attempts[:min(len(x.Attempts), attempts)] {
+	p.wrap(ex.Rule, 5, 150)
+	for i := range ex.Attempts[:min(len(ex.Attempts), attempts)] {
 		p.line("")
-		p.attempt(i+1, &x.Attempts[i])
+		p.attempt(i+1, &ex.Attempts[i])
 	}
-	if more := uint64(max(len(x.Attempts)-attempts, 0)) + x.Overlooked; more > 0 {
+	if more := uint64(max(len(ex.Attempts)-attempts, 0)) + ex.Overlooked; more > 0 {
 		p.line("")
 		p.line("%d further attempts got no further than these; --attempts N shows more", more)
 	}
-	if len(x.Misfits) > 0 {
+	if len(ex.Misfits) > 0 {
 		p.line("")
 		p.line("not tried, because the header does not fit:")
-		for i, f := range x.Misfits {
+		for i, f := range ex.Misfits {
 			if i == 10 {
-				p.line("          … and %d other reasons", len(x.Misfits)-i)
+				p.line("          … and %d other reasons", len(ex.Misfits)-i)
 				break
 			}
 			p.line("%8d  %s", f.Packets, p.message(f.Reason))
@@ -50,39 +50,39 @@ func (p *printer) explanation(x *signature.Explanation, attempts int) {
 }
 
 // verdict summarizes the explanation in one line.
-func (p *printer) verdict(x *signature.Explanation) string {
-	m := &x.Meta
+func (p *printer) verdict(ex *signature.Explanation) string {
+	m := &ex.Meta
 	id := p.sprintf("rule %d:%d", m.GID, m.SID)
 	switch {
-	case x.Alerts > 0 && x.Alerts == x.Matches:
-		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(x.Alerts), x.Packets)
-	case x.Alerts > 0:
-		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(x.Matches), x.Packets,
-			p.times(x.Alerts))
-	case x.Matches > 0:
-		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets,
-			p.noAlertReason(x))
-	case x.Packets == 0:
+	case ex.Alerts > 0 && ex.Alerts == ex.Matches:
+		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(ex.Alerts), ex.Packets)
+	case ex.Alerts > 0:
+		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(ex.Matches), ex.Packets,
+			p.times(ex.Alerts))
+	case ex.Matches > 0:
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(ex.Matches), ex.Packets,
+			p.noAlertReason(ex))
+	case ex.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
-	case len(x.Attempts) == 0 && x.TxRule && x.Looked == 0 && len(x.Misfits) == 0:
+	case len(ex.Attempts) == 0 && ex.TxRule && ex.Looked == 0 && len(ex.Misfits) == 0:
 		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
-			x.Packets)
-	case len(x.Attempts) == 0:
-		if len(x.Misfits) == 1 {
-			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, x.Packets,
-				p.message(x.Misfits[0].Reason))
+			ex.Packets)
+	case len(ex.Attempts) == 0:
+		if len(ex.Misfits) == 1 {
+			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, ex.Packets,
+				p.message(ex.Misfits[0].Reason))
 		}
 		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id,
-			x.Packets)
+			ex.Packets)
 	}
-	a := &x.Attempts[0]
+	a := &ex.Attempts[0]
 	s := a.Steps[len(a.Steps)-1]
 	where := s.What
 	if s.Buffer != "" {
 		where = p.sprintf("%s in %s", where, s.Buffer)
 	}
 	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id,
-		x.Packets, p.packetName(a), where, p.message(s.Detail))
+		ex.Packets, p.packetName(a), where, p.message(s.Detail))
 }
 
 func (p *printer) times(n uint64) string {
@@ -93,9 +93,9 @@ func (p *printer) times(n uint64) string {
 }
 
 // noAlertReason explains why a match raised no alert.
-func (p *printer) noAlertReason(x *signature.Explanation) string {
-	for i := range x.Attempts {
-		if a := &x.Attempts[i]; a.Matched && len(a.Steps) > 0 {
+func (p *printer) noAlertReason(ex *signature.Explanation) string {
+	for i := range ex.Attempts {
+		if a := &ex.Attempts[i]; a.Matched && len(a.Steps) > 0 {
 			s := a.Steps[len(a.Steps)-1]
 			return s.What + ": " + p.message(s.Detail)
 		}
@@ -139,9 +139,9 @@ func (p *printer) attempt(n int, a *signature.Attempt) {
 }
 
 func (p *printer) step(s *signature.ExplainStep) {
-	mark := "  ok  "
+	status := "  ok  "
 	if !s.Held {
-		mark = "FAILED"
+		status = "FAILED"
 	}
 	indent := ""
 	if s.Buffer != "" {
@@ -151,7 +151,7 @@ func (p *printer) step(s *signature.ExplainStep) {
 	if s.Detail != "" {
 		text += " -- " + p.message(s.Detail)
 	}
-	p.line("   %s  %s%s", localize.T(p.w, mark), indent, text)
+	p.line("   %s  %s%s", localize.T(p.w, status), indent, text)
 	if len(s.Data) > 0 {
 		p.data(s)
 	}

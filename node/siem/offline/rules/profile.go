@@ -62,7 +62,7 @@ var sortKeys = map[string]func(c *cost) int64{
 }
 
 func profile(ctx context.Context, f *flags, top int, order string, stdout io.Writer) error {
-	by := sortKeys[order]
+	sortKey := sortKeys[order]
 	switch {
 	case len(f.args) > 0:
 		return usagef("argument %q is not understood; rules are given by --rules, captures by --pcap", f.args[0])
@@ -70,7 +70,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 		return usagef("no rules: give --rules FILE")
 	case len(f.pcaps) == 0:
 		return usagef("no traffic: give --pcap FILE")
-	case by == nil:
+	case sortKey == nil:
 		return usagef("--sort %s: want time, checks, matches or each", order)
 	case top < 1:
 		return usagef("--top %d: want 1 or more", top)
@@ -94,7 +94,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	t.Elapsed = time.Since(begun).Nanoseconds()
 	t.Packets, t.Candidates, t.Rules = w.Stats().Packets, w.Stats().Candidates, set.Len()
 	list := collectCosts(w, &t)
-	slices.SortStableFunc(list, func(a, b cost) int { return cmp.Compare(by(&b), by(&a)) })
+	slices.SortStableFunc(list, func(a, b cost) int { return cmp.Compare(sortKey(&b), sortKey(&a)) })
 	out := bufio.NewWriter(stdout)
 	if f.json {
 		err = profileJSON(out, list, &t)
@@ -113,18 +113,18 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 // collectCosts returns the cost of each rule. The two directions of a <> rule count as one.
 func collectCosts(w *signature.Worker, t *profileTotals) []cost {
 	var list []cost
-	at := map[[2]uint32]int{}
+	indexByRule := map[[2]uint32]int{}
 	w.EachCost(func(m *signature.Meta, c signature.Cost) {
-		i, ok := at[[2]uint32{m.GID, m.SID}]
+		i, ok := indexByRule[[2]uint32{m.GID, m.SID}]
 		if !ok {
 			i = len(list)
-			at[[2]uint32{m.GID, m.SID}] = i
+			indexByRule[[2]uint32{m.GID, m.SID}] = i
 			list = append(list, cost{GID: m.GID, SID: m.SID, Rev: m.Rev, Msg: m.Msg, File: m.File, Line: m.Line})
 		}
-		x := &list[i]
-		x.Checks = x.Checks + c.Checks
-		x.Matches = x.Matches + c.Matches
-		x.Time = x.Time + c.Time.Nanoseconds()
+		entry := &list[i]
+		entry.Checks = entry.Checks + c.Checks
+		entry.Matches = entry.Matches + c.Matches
+		entry.Time = entry.Time + c.Time.Nanoseconds()
 		t.Checks = t.Checks + c.Checks
 		t.Matches = t.Matches + c.Matches
 		t.Time = t.Time + c.Time.Nanoseconds()
