@@ -32,10 +32,12 @@ func (p *printer) explanation(ex *signature.Explanation, attempts int) {
 		p.line("")
 		p.attempt(i+1, &ex.Attempts[i])
 	}
+	// Overlooked counts further attempts that the explanation does not list.
 	if more := uint64(max(len(ex.Attempts)-attempts, 0)) + ex.Overlooked; more > 0 {
 		p.line("")
 		p.line("%d further attempts got no further than these; --attempts N shows more", more)
 	}
+	// Misfits are the reasons why packets did not match the rule's header.
 	if len(ex.Misfits) > 0 {
 		p.line("")
 		p.line("not tried, because the header does not fit:")
@@ -75,6 +77,7 @@ func (p *printer) verdict(ex *signature.Explanation) string {
 		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id,
 			ex.Packets)
 	}
+	// The first attempt is the one that got furthest, and its last step is the one that failed.
 	a := &ex.Attempts[0]
 	s := a.Steps[len(a.Steps)-1]
 	where := s.What
@@ -165,6 +168,7 @@ func (p *printer) data(s *signature.ExplainStep) {
 	if s.Mark[1] > hexMax { // keep the marked bytes visible
 		from = max(s.Mark[0]-4, 0)
 	}
+	// Mark is the half-open range of the bytes to highlight.
 	marked := s.Mark[1] > s.Mark[0]
 	for i, c := range s.Data {
 		if marked && i == s.Mark[0] {
