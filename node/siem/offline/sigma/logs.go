@@ -78,13 +78,13 @@ func readLogs(path string, asNode bool, do func(*event.Event)) error {
 	if err != nil {
 		return err
 	}
-	l, err := newReader(logSource{})
+	r, err := newReader(logSource{})
 	for i := 0; err == nil && i < len(paths); i++ {
-		l.asNode = asNode
-		err = l.readFile(paths[i], do)
+		r.asNode = asNode
+		err = r.readFile(paths[i], do)
 	}
-	if err == nil && asNode && l.unreadable > 0 {
-		return &DamageError{Path: path, Records: l.unreadable}
+	if err == nil && asNode && r.unreadable > 0 {
+		return &DamageError{Path: path, Records: r.unreadable}
 	}
 	return err
 }
@@ -233,10 +233,10 @@ func (r *reader) parseLine(line []byte, do func(*event.Event)) {
 
 func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
 	r.isZeekTSV = false
-	all := objectScanner{in: in, text: func(line []byte) { r.parseLine(line, do) }}
-	defer func() { r.unreadable += all.bad }()
+	scanner := objectScanner{in: in, onText: func(line []byte) { r.parseLine(line, do) }}
+	defer func() { r.unreadable += scanner.bad }()
 	for {
-		text, err := all.next()
+		text, err := scanner.next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -244,7 +244,7 @@ func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
 			return err
 		}
 		if r.parseObject(text, do) != nil {
-			all.bad++
+			scanner.bad++
 		}
 	}
 }

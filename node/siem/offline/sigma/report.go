@@ -127,14 +127,14 @@ type techniqueCoverage struct {
 }
 
 func (r *run) printCoverage() error {
-	by := map[string]*techniqueCoverage{}
+	byTechnique := map[string]*techniqueCoverage{}
 	fed := r.evaluator.Fed()
 	for i, rule := range r.set.Rules() {
 		for _, t := range rule.Techniques() {
-			c := by[t]
+			c := byTechnique[t]
 			if c == nil {
 				c = &techniqueCoverage{Kind: "technique", Technique: t}
-				by[t] = c
+				byTechnique[t] = c
 			}
 			c.Rules++
 			if fed[i] || r.hits[i].events > 0 {
@@ -147,8 +147,8 @@ func (r *run) printCoverage() error {
 		}
 	}
 	table := terminal.NewTable("technique", "rules>", "fed>", "matched>", "events>")
-	for _, t := range slices.Sorted(maps.Keys(by)) {
-		c := by[t]
+	for _, t := range slices.Sorted(maps.Keys(byTechnique)) {
+		c := byTechnique[t]
 		if r.JSON {
 			if err := r.printJSON(c); err != nil {
 				return err

@@ -52,7 +52,7 @@ type run struct {
 	logs        *reader
 	hits        []ruleHits        // by Rule.Number
 	file        string            // the file being read, or the node that stored the event
-	counted     map[string]bool   // IDs of the stored events already buffered
+	bufferedIDs map[string]bool   // IDs of the stored events already buffered
 	missing     map[string]string // sites that did not answer in full, and why
 }
 
@@ -67,7 +67,7 @@ func Run(ctx context.Context, c Config) error {
 	c.Stdout = localize.WithContext(c.Stdout, "sigma")
 	c.Stderr = localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
-	from, err := parseSource(c.LogSource)
+	source, err := parseSource(c.LogSource)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func Run(ctx context.Context, c Config) error {
 		}
 		return nil
 	}
-	r.logs, err = newReader(from)
+	r.logs, err = newReader(source)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func Run(ctx context.Context, c Config) error {
 	}
 	start := time.Now()
 	if c.Stored != nil {
-		r.counted = map[string]bool{}
+		r.bufferedIDs = map[string]bool{}
 		r.missing = map[string]string{}
 		err = r.evaluateStored(ctx)
 	} else {
@@ -158,16 +158,16 @@ const maxBufferedBytes = 64 << 20
 // later in time order, because files from several hosts cover the same hours.
 func (r *run) evaluateEvent(e *event.Event) {
 	r.events++
-	keep := false
-	r.evaluator.Evaluate(e, func(one *sigma.Rule) {
-		keep = keep || one.Counted()
-		if !one.Silent && one.Window == nil {
-			r.recordFinding(sigma.Finding{Rule: one, Event: e})
+	countsForCorrelation := false
+	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
+		countsForCorrelation = countsForCorrelation || matched.Counted()
+		if !matched.Silent && matched.Window == nil {
+			r.recordFinding(sigma.Finding{Rule: matched, Event: e})
 		}
 	})
-	if keep && e.Time == 0 {
+	if countsForCorrelation && e.Time == 0 {
 		r.undated++
-	} else if keep {
+	} else if countsForCorrelation {
 		e.Sequence = r.events
 		r.buffered.Add(e)
 		if r.buffered.Size() > maxBufferedBytes {

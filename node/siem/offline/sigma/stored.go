@@ -36,21 +36,21 @@ const pageRows = 1000
 
 // evaluateStored queries the events that each rule could match, and evaluates them.
 func (r *run) evaluateStored(ctx context.Context) error {
-	for _, one := range r.set.Rules() {
+	for _, rule := range r.set.Rules() {
 		for _, store := range r.Stored.Stores {
-			filter, ok := one.Filter(classes[store])
+			filter, ok := rule.Filter(classes[store])
 			if !ok {
 				continue
 			}
-			if err := r.queryRule(ctx, one, store, filter); err != nil {
-				return fmt.Errorf("rule %s: %w", one.Key(), err)
+			if err := r.queryRule(ctx, rule, store, filter); err != nil {
+				return fmt.Errorf("rule %s: %w", rule.Key(), err)
 			}
 		}
 	}
 	return nil
 }
 
-func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter string) error {
+func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter string) error {
 	q := api.QueryRequest{
 		Expr:     filter,
 		Store:    store,
@@ -73,7 +73,7 @@ func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter stri
 		for _, row := range answer.Events {
 			r.events++
 			r.file = row[event.Node.String()]
-			r.evaluateRow(one, store, row)
+			r.evaluateRow(rule, store, row)
 		}
 		q.After = answer.Next
 		if q.After == "" || len(answer.Events) == 0 {
@@ -84,20 +84,20 @@ func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter stri
 
 // evaluateRow evaluates a stored event against the rule that it was fetched for. Matches of other rules are ignored,
 // because those rules fetch the event themselves.
-func (r *run) evaluateRow(one *sigma.Rule, store string, row api.Event) {
+func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 	e := &r.logs.event
 	fillEvent(e, row)
 	e.Class = classes[store]
 	r.evaluator.Evaluate(e, func(hit *sigma.Rule) {
-		if hit != one {
+		if hit != rule {
 			return
 		}
-		if !one.Silent && one.Window == nil {
-			r.recordFinding(sigma.Finding{Rule: one, Event: e})
+		if !rule.Silent && rule.Window == nil {
+			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
 		}
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
-		if one.Counted() && !r.counted[id] {
-			r.counted[id] = true
+		if rule.Counted() && !r.bufferedIDs[id] {
+			r.bufferedIDs[id] = true
 			r.buffered.Add(e)
 			if r.buffered.Size() > maxBufferedBytes {
 				r.replay()

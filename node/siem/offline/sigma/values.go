@@ -13,10 +13,10 @@ const maxObjectBytes = 16 << 20
 // objectScanner finds the JSON objects in a text, whether they are one per line, spread over several lines, or in an
 // array.
 type objectScanner struct {
-	in    *bufio.Reader
-	value []byte
-	bad   uint64            // number of fragments that are not objects
-	text  func(line []byte) // receives the text lines between objects; nil: they count as bad
+	in     *bufio.Reader
+	value  []byte
+	bad    uint64            // number of fragments that are not objects
+	onText func(line []byte) // receives the text lines between objects; nil: they count as bad
 }
 
 // next returns the next object, which is valid until the following call. It returns io.EOF at the end of the text.
@@ -53,10 +53,10 @@ func (s *objectScanner) next() ([]byte, error) {
 				}
 				junk = false
 			default:
-				if s.text != nil && atLineStart && c != '"' && c != '}' {
+				if s.onText != nil && atLineStart && c != '"' && c != '}' {
 					rest, _ := s.in.ReadSlice('\n') // any error recurs on the next read
 					s.value = append(append(s.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
-					s.text(s.value)
+					s.onText(s.value)
 					last = '\n'
 					continue
 				}
