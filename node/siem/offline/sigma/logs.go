@@ -259,12 +259,13 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 		return err
 	}
 	switch {
+	// Recognize Suricata's EVE records and Zeek's JSON logs by their fields.
 	case v.Exists("event_type") && v.Exists("timestamp"):
 		err = r.eve(text, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
 		err = r.zeek(r.path, text, e)
 	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"):
-		// written by this program
+		// The object is an event that this program has already parsed and exported.
 		err = r.object.Object(e, text)
 		r.setLogSource(e)
 	default:
@@ -287,7 +288,9 @@ func (r *reader) setLogSource(e *event.Event) {
 		e.Str(event.LogsourceProduct, r.source.product)
 		e.Str(event.LogsourceCategory, r.source.category)
 		e.Str(event.LogsourceService, r.source.service)
+	// The event already names its log source.
 	case e.Find(event.LogsourceProduct) != nil || e.Find(event.LogsourceCategory) != nil:
+	// In node mode, only an event with a flow ID counts as traffic.
 	case r.asNode && e.Find(event.FlowID) == nil:
 	case e.Kind != "": // an event with a kind comes from the sensor
 		e.Class = event.ClassTraffic

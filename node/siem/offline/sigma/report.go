@@ -180,6 +180,7 @@ func (r *run) printProfile() error {
 	total := time.Duration(0)
 	for i, c := range costs {
 		total += c.Time
+		// Judged counts the events on which the rule was evaluated.
 		if c.Judged > 0 || c.Time > 0 {
 			order = append(order, i)
 		}

@@ -161,6 +161,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 	countsForCorrelation := false
 	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
 		countsForCorrelation = countsForCorrelation || matched.Counted()
+		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
 		if !matched.Silent && matched.Window == nil {
 			r.recordFinding(sigma.Finding{Rule: matched, Event: e})
 		}
@@ -176,6 +177,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 	}
 }
 
+// replay feeds the buffered events to the correlations in time order, records their findings, and empties the buffer.
 func (r *run) replay() {
 	order := make([]int, r.buffered.Len())
 	times := make([]int64, r.buffered.Len())

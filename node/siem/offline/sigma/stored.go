@@ -92,9 +92,11 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 		if hit != rule {
 			return
 		}
+		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
 		if !rule.Silent && rule.Window == nil {
 			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
 		}
+		// Several rules may fetch the same event, so buffer it for correlations only once.
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
 		if rule.Counted() && !r.bufferedIDs[id] {
 			r.bufferedIDs[id] = true

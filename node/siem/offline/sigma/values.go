@@ -53,6 +53,7 @@ func (s *objectScanner) next() ([]byte, error) {
 				}
 				junk = false
 			default:
+				// Pass on a line of plain text, unless it looks like the rest of a damaged object.
 				if s.onText != nil && atLineStart && c != '"' && c != '}' {
 					rest, _ := s.in.ReadSlice('\n') // any error recurs on the next read
 					s.value = append(append(s.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
