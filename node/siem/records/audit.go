@@ -83,24 +83,24 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	if rec.Type != audit.Type || len(rec.Parts) == 0 || rec.Parts[0].Withheld() {
 		return out
 	}
-	l, err := audit.Decode(rec.Parts[0].Data)
+	decoded, err := audit.Decode(rec.Parts[0].Data)
 	if err != nil { // one bad entry, from any site, must not hide the rest
 		out.What = "unreadable"
 		out.Topics = []string{audit.TopicNotable}
 		return out
 	}
-	out.Kind = l.Kind
-	out.Object = l.Object
-	out.What = l.What
-	out.Refused = l.Text
-	out.Digest = l.Digest
-	out.Topics = l.Topics()
-	out.Roles = l.ActorRoles()
-	out.Actor = l.Actor.String()
-	if l.Actor == ledger.ActorUser && l.Number == 0 {
+	out.Kind = decoded.Kind
+	out.Object = decoded.Object
+	out.What = decoded.What
+	out.Refused = decoded.Text
+	out.Digest = decoded.Digest
+	out.Topics = decoded.Topics()
+	out.Roles = decoded.ActorRoles()
+	out.Actor = decoded.Actor.String()
+	if decoded.Actor == ledger.ActorUser && decoded.Number == 0 {
 		out.Actor = "stranger"
-	} else if l.Number != 0 || len(rec.Parts) > 1 {
-		out.Actor = fmt.Sprintf("%s %d", out.Actor, l.Number)
+	} else if decoded.Number != 0 || len(rec.Parts) > 1 {
+		out.Actor = fmt.Sprintf("%s %d", out.Actor, decoded.Number)
 	}
 	if len(rec.Parts) > 1 && e.Origin == r.cfg.Site { // only the origin can decrypt the actor's name
 		if name, err := r.cfg.Sealer.Open(nil, rec.Parts[1].Data, []byte(auditContext)); err == nil {
@@ -123,9 +123,9 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	}()
 	report, err := proof.Verify(in, nil)
 	_ = in.Close() // never fails; ends the writer if the reader gave up
-	var changed *proof.Fault
+	var fault *proof.Fault
 	var damaged *journal.Unread
-	if writeErr := <-written; errors.As(writeErr, &changed) || errors.As(writeErr, &damaged) {
+	if writeErr := <-written; errors.As(writeErr, &fault) || errors.As(writeErr, &damaged) {
 		err = writeErr
 	} else if writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
 		return api.AuditProof{}, writeErr
@@ -149,30 +149,30 @@ func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since
 }
 
 // AuditChains returns how far the audit trail of this site, and of each site below, has been written and signed.
-func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
-	balances, balanceErr := r.Balance(top)
+func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
+	balances, balanceErr := r.Balance(isTopSite)
 	receipts, receiptsErr := r.Receipts()
 	latest := map[string]api.Balance{r.cfg.Site.String(): {}}
-	for _, l := range balances.Streams {
-		if l.Class == wire.ClassAudit.Word() && l.Epoch >= latest[l.Origin].Epoch {
-			latest[l.Origin] = l
+	for _, balance := range balances.Streams {
+		if balance.Class == wire.ClassAudit.Word() && balance.Epoch >= latest[balance.Origin].Epoch {
+			latest[balance.Origin] = balance
 		}
 	}
 	var chains []api.AuditChain
 	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code sorts before those below it
-		l := latest[site]
+		balance := latest[site]
 		c := api.AuditChain{
 			Site:     site,
 			Name:     site,
-			Written:  l.Produced,
-			Signed:   l.Signed,
-			Disputed: l.Disputed > 0,
-			Top:      top && site == r.cfg.Site.String(),
+			Written:  balance.Produced,
+			Signed:   balance.Signed,
+			Disputed: balance.Disputed > 0,
+			Top:      isTopSite && site == r.cfg.Site.String(),
 		}
-		for _, x := range receipts {
-			if x.Origin == site && x.Class == l.Class && x.Epoch == l.Epoch &&
-				(c.Receipt == nil || x.Through > c.Receipt.Through) {
-				c.Receipt = &x
+		for _, receipt := range receipts {
+			if receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch &&
+				(c.Receipt == nil || receipt.Through > c.Receipt.Through) {
+				c.Receipt = &receipt
 			}
 		}
 		chains = append(chains, c)

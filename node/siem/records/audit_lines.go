@@ -35,20 +35,20 @@ func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 
 // Count counts the entries by topic.
 func (lines AuditLines) Count() (api.AuditSummary, error) {
-	sum := api.AuditSummary{Topics: map[string]int{}}
+	summary := api.AuditSummary{Topics: map[string]int{}}
 	locked := map[string]bool{}
 	err := lines(func(l *api.AuditLine) error {
-		sum.Lines++
+		summary.Lines++
 		for _, t := range l.Topics {
-			sum.Topics[t]++
+			summary.Topics[t]++
 		}
 		if l.Kind == user.KindLock && strings.HasPrefix(l.What, "locked") {
 			locked[l.Site+l.Object] = true
 		}
 		return nil
 	})
-	sum.Locked = len(locked)
-	return sum, err
+	summary.Locked = len(locked)
+	return summary, err
 }
 
 // WriteJSON writes the entries as JSON, one per line.

@@ -12,9 +12,9 @@ import (
 func (r *Reader) Holdings() *wire.Holdings {
 	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}
-	for _, l := range streams {
-		if l.Origin == r.cfg.Site && l.Epoch != epoch {
-			h.Lanes = append(h.Lanes, &wire.HeldLane{Epoch: l.Epoch, Class: uint32(l.Class), Through: l.Ends.Last()})
+	for _, stream := range streams {
+		if stream.Origin == r.cfg.Site && stream.Epoch != epoch {
+			h.Lanes = append(h.Lanes, &wire.HeldLane{Epoch: stream.Epoch, Class: uint32(stream.Class), Through: stream.Ends.Last()})
 		}
 	}
 	if err != nil || len(h.Lanes) > wire.HeldStreamsMax {
@@ -30,22 +30,22 @@ func (r *Reader) SearchCopies(
 	ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found),
 ) (map[identity.Site]uint64, error) {
 	matched := map[identity.Site]uint64{}
-	beyond := map[journal.Lane]uint64{}
+	searchAfter := map[journal.Lane]uint64{}
 	_, streams, err := r.alertStreams()
-	for _, l := range streams {
-		held, wanted := sites[l.Origin]
-		if !wanted || held != nil && held.GetEpoch() == l.Epoch {
+	for _, stream := range streams {
+		held, wanted := sites[stream.Origin]
+		if !wanted || held != nil && held.GetEpoch() == stream.Epoch {
 			continue
 		}
-		if through := heldThrough(held, l.Lane); l.Ends.Last() > through {
-			matched[l.Origin], beyond[l.Lane] = 0, through
+		if through := heldThrough(held, stream.Lane); stream.Ends.Last() > through {
+			matched[stream.Origin], searchAfter[stream.Lane] = 0, through
 		}
 	}
-	if err != nil || len(beyond) == 0 {
+	if err != nil || len(searchAfter) == 0 {
 		return nil, err
 	}
 	_, err = r.search(ctx, q, func(e *journal.Entry) bool {
-		through, wanted := beyond[e.Lane]
+		through, wanted := searchAfter[e.Lane]
 		return wanted && e.First > through
 	}, func(f *Found) {
 		matched[f.Origin()]++

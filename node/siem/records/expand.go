@@ -15,11 +15,11 @@ func Expand(expr string) logsql.Expansion {
 	if fields, _ := fieldquery.Choose(expr, now, true); fields != nil || strings.HasPrefix(expr, fieldquery.Mark("")) {
 		return logsql.Expansion{Text: expr}
 	}
-	x := logsql.Expand(expr)
-	_, err := logsql.Parse(x.Signs, now, nil)
-	fields, fieldErr := fieldquery.Choose(x.Signs, now, err == nil)
-	if fields != nil || fieldErr != nil && (x.Err != nil || len(x.Unknown) > 0) {
-		return logsql.Expansion{Text: x.Signs}
+	expansion := logsql.Expand(expr)
+	_, err := logsql.Parse(expansion.Signs, now, nil)
+	fields, fieldErr := fieldquery.Choose(expansion.Signs, now, err == nil)
+	if fields != nil || fieldErr != nil && (expansion.Err != nil || len(expansion.Unknown) > 0) {
+		return logsql.Expansion{Text: expansion.Signs}
 	}
-	return x
+	return expansion
 }

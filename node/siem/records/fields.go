@@ -13,11 +13,11 @@ import (
 
 // parseMatcher parses an expression in either language: LogsQL, or field=value.
 func parseMatcher(expr string) (matcher, error) {
-	now, x := time.Now(), Expand(expr)
-	if x.Err != nil {
-		return matcher{}, x.Err
+	now, expansion := time.Now(), Expand(expr)
+	if expansion.Err != nil {
+		return matcher{}, expansion.Err
 	}
-	expr = x.Text
+	expr = expansion.Text
 	filter, err := logsql.ParseFilter(expr, now)
 	fields, fieldErr := fieldquery.Choose(expr, now, err == nil)
 	switch {
@@ -32,9 +32,9 @@ func parseMatcher(expr string) (matcher, error) {
 	if err != nil {
 		return matcher{}, err
 	}
-	j := matcherOf(filter)
-	j.fields = fields
-	return j, nil
+	m := matcherOf(filter)
+	m.fields = fields
+	return m, nil
 }
 
 // IsFieldQuery reports whether an expression is in the field=value language. Only the ledger answers such queries, not
@@ -49,32 +49,32 @@ func IsFieldQuery(expr string) bool {
 // fieldRow converts an alert to the row that field=value expressions match. In that row, every alert has the class
 // "alert".
 func fieldRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) *fieldquery.Row {
-	l := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
+	converted := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	endpoint := func(ip []byte, port uint32) netip.AddrPort {
 		addr, _ := netip.AddrFromSlice(ip) // a missing address matches no prefix
 		return netip.AddrPortFrom(addr, uint16(port))
 	}
 	return &fieldquery.Row{
-		Site:      l.Origin,
-		Sensor:    l.Sensor,
+		Site:      converted.Origin,
+		Sensor:    converted.Sensor,
 		Class:     wire.ClassAlert.Word(),
-		ID:        l.ID,
-		Time:      l.Time,
-		Detected:  l.Detected,
-		Detector:  l.Detector,
+		ID:        converted.ID,
+		Time:      converted.Time,
+		Detected:  converted.Detected,
+		Detector:  converted.Detector,
 		SID:       a.GetSignatureId(),
-		GID:       uint64(l.GID),
-		Rev:       uint64(l.Rev),
-		Msg:       l.Msg,
-		Category:  l.Category,
+		GID:       uint64(converted.GID),
+		Rev:       uint64(converted.Rev),
+		Msg:       converted.Msg,
+		Category:  converted.Category,
 		Severity:  uint64(a.GetSeverity()),
-		Proto:     l.Proto,
-		AppProto:  l.AppProto,
+		Proto:     converted.Proto,
+		AppProto:  converted.AppProto,
 		Src:       endpoint(a.GetSrcIp(), a.GetSrcPort()),
 		Dst:       endpoint(a.GetDestIp(), a.GetDestPort()),
-		FlowID:    l.FlowID,
-		Action:    l.Action,
-		Indicator: l.Indicator,
-		Count:     l.Count,
+		FlowID:    converted.FlowID,
+		Action:    converted.Action,
+		Indicator: converted.Indicator,
+		Count:     converted.Count,
 	}
 }

@@ -29,15 +29,15 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	if err != nil {
 		return after, err
 	}
-	j := matcherOf(all)
+	m := matcherOf(all)
 	for {
 		changed := r.cfg.Ledger.Watch()
 		w := r.walk(from, false)
-		_, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			if a := r.decodeMatching(j, e, rec); a != nil {
-				alertcodec.FillEvent(j.event, a, e.Origin.String(), e.Class, rec.ID[:])
-				j.event.Str(event.Node, e.Origin.String()+"/"+a.GetNode())
-				b.Add(j.event)
+		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+			if a := r.decodeMatching(m, e, rec); a != nil {
+				alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
+				m.event.Str(event.Node, e.Origin.String()+"/"+a.GetNode())
+				b.Add(m.event)
 			}
 			if b.Len() == tailBatchSize {
 				return errStopWalk
@@ -72,7 +72,7 @@ func (r *Reader) OfType(
 	class wire.Class, recordType string,
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
-		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}
+		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 				if rec.Type == recordType {

@@ -36,22 +36,22 @@ func parseLegacyPosition(s string) (seen map[journal.Lane]uint64, ok bool) {
 	}
 	seen = map[journal.Lane]uint64{}
 	for b = b[1:]; len(b) > 0; {
-		n := int(b[0])
-		if len(b) < n+2 {
+		originBytes := int(b[0])
+		if len(b) < originBytes+2 {
 			return nil, false
 		}
-		origin, err := identity.ParseSite(string(b[1 : 1+n]))
-		class := wire.Class(b[1+n])
-		b = b[n+2:]
-		epoch, first := binary.Uvarint(b)
-		if err != nil || first <= 0 {
+		origin, err := identity.ParseSite(string(b[1 : 1+originBytes]))
+		class := wire.Class(b[1+originBytes])
+		b = b[originBytes+2:]
+		epoch, epochBytes := binary.Uvarint(b)
+		if err != nil || epochBytes <= 0 {
 			return nil, false
 		}
-		seq, second := binary.Uvarint(b[first:])
-		if second <= 0 {
+		seq, seqBytes := binary.Uvarint(b[epochBytes:])
+		if seqBytes <= 0 {
 			return nil, false
 		}
-		b = b[first+second:]
+		b = b[epochBytes+seqBytes:]
 		seen[journal.Lane{Origin: origin, Epoch: uint32(epoch), Class: class}] = seq
 	}
 	return seen, true

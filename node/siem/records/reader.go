@@ -68,26 +68,26 @@ type matcher struct {
 }
 
 func newMatcher(expr string, since, until time.Time, origin string) (matcher, error) {
-	j, err := parseMatcher(expr)
+	m, err := parseMatcher(expr)
 	if err != nil {
 		return matcher{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
 	}
-	j.since, j.until = since, until
+	m.since, m.until = since, until
 	if origin != "" {
-		j.origin, err = identity.ParseSite(origin)
+		m.origin, err = identity.ParseSite(origin)
 		if err != nil {
-			return j, api.Problemf(api.CodeBadRequest, "", "origin: %v", err)
+			return m, api.Problemf(api.CodeBadRequest, "", "origin: %v", err)
 		}
 	}
-	return j, nil
+	return m, nil
 }
 
 func matcherOf(f *logsql.Filter) matcher {
-	j := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
+	m := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
 	if id, err := journal.ParseID(f.ID()); err == nil {
-		j.id = id // lets batches that cannot hold it be skipped
+		m.id = id // lets batches that cannot hold it be skipped
 	}
-	return j
+	return m
 }
 
 // matchesAll reports whether the expression matches every alert, so that payloads need not be read.
@@ -113,8 +113,8 @@ func (m matcher) inTimeRange(r *journal.Record) bool {
 
 // decodeMatching returns the alert in a record, or nil if the record does not match. Records of unknown types are
 // skipped, because a newer site may send them.
-func (r *Reader) decodeMatching(j matcher, e *journal.Entry, rec *journal.Record) *wire.Alert {
-	if !j.inTimeRange(rec) || rec.Type != alertcodec.TypeAlert {
+func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record) *wire.Alert {
+	if !m.inTimeRange(rec) || rec.Type != alertcodec.TypeAlert {
 		return nil
 	}
 	a, err := alertcodec.DecodeAlert(rec.Type, rec.Payload())
@@ -123,12 +123,12 @@ func (r *Reader) decodeMatching(j matcher, e *journal.Entry, rec *journal.Record
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
 		return nil
 	}
-	if j.fields != nil && !j.fields.Match(fieldRow(a, e, rec)) {
+	if m.fields != nil && !m.fields.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
-	if !j.matchesAll() {
-		j.fillRow(a, e, rec)
-		if !j.filter.Match(j.row) {
+	if !m.matchesAll() {
+		m.fillRow(a, e, rec)
+		if !m.filter.Match(m.row) {
 			return nil
 		}
 	}
@@ -161,20 +161,20 @@ func startOf(after string) (cursor, error) {
 // Alerts returns one page of the alerts that match f.
 func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error) {
 	page := api.AlertPage{Alerts: []api.Alert{}}
-	j, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
+	m, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
 	from := cursor{}
 	if !f.Newest {
-		from, err = j.startOf(f.After)
+		from, err = m.startOf(f.After)
 		if err != nil {
 			return page, err
 		}
 	}
 	w := r.walk(from, f.Newest)
-	end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if a := r.decodeMatching(j, e, rec); a != nil {
+	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if a := r.decodeMatching(m, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
 			if !f.Newest {
 				out.Position = w.cursor().String()
@@ -196,17 +196,17 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 // AlertIDs returns one page of alert IDs. Without an expression, no payload is decoded.
 func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPage, error) {
 	page := api.AlertIDPage{IDs: []api.AlertID{}}
-	j, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
+	m, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
-	from, err := j.startOf(f.After)
+	from, err := m.startOf(f.After)
 	if err != nil {
 		return page, err
 	}
 	w := r.walk(from, false)
-	end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if j.matchesAll() && j.inTimeRange(rec) || r.decodeMatching(j, e, rec) != nil {
+	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if m.matchesAll() && m.inTimeRange(rec) || r.decodeMatching(m, e, rec) != nil {
 			page.IDs = append(page.IDs, api.AlertID{
 				ID:     rec.ID.String(),
 				Origin: e.Origin.String(),
@@ -232,7 +232,7 @@ const tailBatchSize = 256
 
 // Tail emits alerts as they are committed, from the requested position on, until ctx ends.
 func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.Alert) error) error {
-	j, err := newMatcher(req.Expr, time.Time{}, time.Time{}, req.Origin)
+	m, err := newMatcher(req.Expr, time.Time{}, time.Time{}, req.Origin)
 	if err != nil {
 		return err
 	}
@@ -243,7 +243,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	case api.TailStart:
 		from = cursor{1, 1}
 	default:
-		from, err = j.startOf(req.After)
+		from, err = m.startOf(req.After)
 	}
 	if err != nil {
 		return err
@@ -255,8 +255,8 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
 		w := r.walk(from, false)
-		end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-			if a := r.decodeMatching(j, e, rec); a != nil {
+		end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+			if a := r.decodeMatching(m, e, rec); a != nil {
 				l := apiAlert(a, e, seq, rec)
 				l.Position = w.cursor().String()
 				out = append(out, l)
@@ -332,22 +332,22 @@ func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (match
 func (r *Reader) search(
 	ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found),
 ) (matched uint64, err error) {
-	j, err := parseMatcher(q.Expr)
+	m, err := parseMatcher(q.Expr)
 	if err != nil {
 		return 0, err
 	}
-	j.since, j.until = q.Since, q.Until
+	m.since, m.until = q.Since, q.Until
 	seen := 0
 	w := r.walk(cursor{}, true)
-	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.mayMatchBatch(e) },
+	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			seen++
 			if seen > searchRecordsMax {
 				return ErrIncomplete
 			}
-			if a := r.decodeMatching(j, e, rec); a != nil {
+			if a := r.decodeMatching(m, e, rec); a != nil {
 				matched++
-				found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, j})
+				found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, m})
 			}
 			return nil
 		})

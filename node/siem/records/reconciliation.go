@@ -20,13 +20,13 @@ import (
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
 	streams, err := r.streams()
-	for _, l := range streams {
-		for _, s := range l.signed {
+	for _, stream := range streams {
+		for _, s := range stream.signed {
 			if s.Kind == journal.Receipts {
 				out = append(out, api.Receipt{
-					Origin:  l.Origin.String(),
-					Epoch:   l.Epoch,
-					Class:   l.Class.Word(),
+					Origin:  stream.Origin.String(),
+					Epoch:   stream.Epoch,
+					Class:   stream.Class.Word(),
 					By:      s.By.String(),
 					Through: s.Seq,
 					Head:    fmt.Sprintf("%x", s.Head),
@@ -41,8 +41,8 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 // Export writes records of all classes, with their proofs, to a new file on this machine.
 func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, error) {
 	out := api.Export{File: q.To}
-	want := func(l journal.Lane) bool {
-		return (q.Origin == "" || q.Origin == l.Origin.String()) && (q.Class == "" || q.Class == l.Class.Word())
+	want := func(stream journal.Lane) bool {
+		return (q.Origin == "" || q.Origin == stream.Origin.String()) && (q.Class == "" || q.Class == stream.Class.Word())
 	}
 	f, err := os.OpenFile(q.To, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, os.ErrExist) {
@@ -64,7 +64,7 @@ func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, e
 
 func (r *Reader) export(
 	ctx context.Context,
-	f io.Writer,
+	dst io.Writer,
 	want func(journal.Lane) bool,
 	q api.ExportRequest,
 	out *api.Export,
@@ -75,53 +75,53 @@ func (r *Reader) export(
 	}
 	var streams []proof.Stream
 	var classes []wire.Class
-	for _, l := range all {
-		if !want(l.Lane) {
+	for _, stream := range all {
+		if !want(stream.Lane) {
 			continue
 		}
-		one := proof.Stream{Lane: l.Lane, Signed: l.signed}
-		for _, epoch := range l.epochs {
-			one.Lives = append(one.Lives, epoch.Life)
+		exported := proof.Stream{Lane: stream.Lane, Signed: stream.signed}
+		for _, epoch := range stream.epochs {
+			exported.Lives = append(exported.Lives, epoch.Life)
 			if epoch.Grant != nil {
-				one.Signed = append(one.Signed, epoch.Grant)
+				exported.Signed = append(exported.Signed, epoch.Grant)
 			}
 		}
 		// A file is verified under one root, so signatures from before the site joined its tree are omitted.
-		one.Signed = slices.DeleteFunc(one.Signed, func(s *journal.Signed) bool {
+		exported.Signed = slices.DeleteFunc(exported.Signed, func(s *journal.Signed) bool {
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
 		// This site signs the end of each branch, which the origin may not have signed yet: with a head for its own
 		// records, and with a receipt for those of other sites.
-		for _, e := range l.Ends {
+		for _, e := range stream.Ends {
 			s := journal.Statement{
 				Kind: journal.Receipts,
 				By:   r.cfg.Site,
-				Lane: l.Lane,
+				Lane: stream.Lane,
 				Seq:  e.Last,
 				Head: e.After,
 				At:   time.Now().UnixNano(),
 			}
-			if l.Origin == r.cfg.Site {
+			if stream.Origin == r.cfg.Site {
 				s.Kind = journal.Headed
 			}
 			signed, err := s.Sign(r.cfg.Signer)
 			if err != nil {
 				return err
 			}
-			one.Signed = append(one.Signed, signed)
+			exported.Signed = append(exported.Signed, signed)
 		}
-		streams = append(streams, one)
-		if !slices.Contains(classes, l.Class) {
-			classes = append(classes, l.Class)
+		streams = append(streams, exported)
+		if !slices.Contains(classes, stream.Class) {
+			classes = append(classes, stream.Class)
 		}
 	}
-	w, err := proof.NewWriter(f, r.cfg.Site, time.Now(), streams)
+	w, err := proof.NewWriter(dst, r.cfg.Site, time.Now(), streams)
 	if err != nil {
 		return err
 	}
 	held := map[journal.Lane]journal.Ends{}
-	for _, l := range all {
-		held[l.Lane] = l.Ends
+	for _, stream := range all {
+		held[stream.Lane] = stream.Ends
 	}
 	for _, class := range classes {
 		if err := r.exportClass(ctx, w, class,

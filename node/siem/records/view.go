@@ -98,13 +98,13 @@ func (r *Reader) ends() (c cursor, err error) {
 }
 
 // isDelivered reports whether the parent is known to hold a batch.
-func (r *Reader) isDelivered(e *journal.Entry) (yes bool) {
+func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
 		stream, err := journal.StreamOf(b, e.Lane)
-		yes = stream != nil && stream.Above.Spans(e.Link())
+		delivered = stream != nil && stream.Above.Spans(e.Link())
 		return err
 	})
-	return yes
+	return delivered
 }
 
 // streams reads every stream with its signed statements.
@@ -138,11 +138,11 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 
 // Balance returns the reconciliation counts of every stream: the records that its origin has signed, those held here,
 // and those that the parent has.
-func (r *Reader) Balance(top bool) (api.Balances, error) {
-	out := api.Balances{Site: r.cfg.Site.String(), Root: top, Streams: []api.Balance{}}
+func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
+	out := api.Balances{Site: r.cfg.Site.String(), Root: isTopSite, Streams: []api.Balance{}}
 	streams, err := r.streams()
 	for _, l := range streams {
-		a := api.Balance{
+		balance := api.Balance{
 			Origin:    l.Origin.String(),
 			Epoch:     l.Epoch,
 			Class:     l.Class.Word(),
@@ -154,20 +154,20 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 			Disputed:  l.Disputed,
 			Halted:    l.Halted(),
 		}
-		if top { // the top site has no parent to deliver to
-			a.Delivered = l.Produced() - l.Shed
-			a.Pending = 0
+		if isTopSite { // the top site has no parent to deliver to
+			balance.Delivered = l.Produced() - l.Shed
+			balance.Pending = 0
 		}
 		for _, s := range l.signed {
 			if s.Kind == journal.Headed {
-				a.Signed = max(a.Signed, s.Seq)
+				balance.Signed = max(balance.Signed, s.Seq)
 			}
 		}
 		if l.Origin == r.cfg.Site {
-			a.Signed = l.Ends.Last() // this site signs its own head on demand
+			balance.Signed = l.Ends.Last() // this site signs its own head on demand
 		}
-		out.Streams = append(out.Streams, a)
-		out.Alerts.Add(a)
+		out.Streams = append(out.Streams, balance)
+		out.Alerts.Add(balance)
 	}
 	return out, err
 }

@@ -10,11 +10,11 @@ import (
 
 // journalCursor is the state of a walk in one journal.
 type journalCursor struct {
-	class wire.Class
-	at    uint64 // forward: position of the next record; backward: position before which to continue
-	list  []*journal.Entry
-	next  uint64
-	end   bool
+	class    wire.Class
+	at       uint64 // forward: position of the next record; backward: position before which to continue
+	buffered []*journal.Entry
+	nextPage uint64
+	end      bool
 }
 
 // walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
@@ -29,7 +29,7 @@ type walk struct {
 func (r *Reader) walk(c cursor, back bool) *walk {
 	w := &walk{r: r, back: back}
 	for i, class := range alertClasses {
-		w.from[i] = journalCursor{class: class, at: c[i], next: c[i]}
+		w.from[i] = journalCursor{class: class, at: c[i], nextPage: c[i]}
 	}
 	return w
 }
@@ -50,28 +50,28 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 		}
 		var first *journalCursor
 		for i := range w.from {
-			s := &w.from[i]
-			for len(s.list) == 0 && !s.end {
-				list, next, end, err := w.r.page(ctx, s.class, s.next, w.back)
-				if w.skipUnreadable(s, err) {
+			source := &w.from[i]
+			for len(source.buffered) == 0 && !source.end {
+				list, next, end, err := w.r.page(ctx, source.class, source.nextPage, w.back)
+				if w.skipUnreadable(source, err) {
 					continue
 				}
 				if err != nil {
 					return nil, nil, err
 				}
-				s.list = list
-				s.next = next
-				s.end = end
+				source.buffered = list
+				source.nextPage = next
+				source.end = end
 			}
-			if len(s.list) > 0 && (first == nil || w.before(s.list[0], first.list[0])) {
-				first = s
+			if len(source.buffered) > 0 && (first == nil || w.before(source.buffered[0], first.buffered[0])) {
+				first = source
 			}
 		}
 		if first == nil {
 			return nil, nil, nil
 		}
-		e := first.list[0]
-		first.list = first.list[1:]
+		e := first.buffered[0]
+		first.buffered = first.buffered[1:]
 		if e.Gap == nil {
 			return first, e, nil
 		}
@@ -81,20 +81,20 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 
 // skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
 // counted, so that the caller can report an incomplete result.
-func (w *walk) skipUnreadable(s *journalCursor, err error) bool {
+func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
 	var unread *journal.Unread
 	if !errors.As(err, &unread) {
 		return false
 	}
-	s.next = unread.End
+	source.nextPage = unread.End
 	if w.back {
-		s.next = unread.First
-		s.end = s.next <= 1
+		source.nextPage = unread.First
+		source.end = source.nextPage <= 1
 	}
-	s.at = s.next
+	source.at = source.nextPage
 	w.unread += unread.End - unread.First
 	w.r.unread.Add(unread.End - unread.First)
-	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", s.class.Word(), "error", err)
+	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(), "error", err)
 	return true
 }
 
@@ -125,12 +125,12 @@ func (w *walk) each(
 	f func(e *journal.Entry, seq uint64, rec *journal.Record) error,
 ) (end bool, err error) {
 	for {
-		s, e, err := w.next(ctx)
+		source, e, err := w.next(ctx)
 		if err != nil || e == nil {
 			return e == nil && err == nil, err
 		}
 		if !wanted(e) {
-			s.advancePast(e, w.back)
+			source.advancePast(e, w.back)
 			continue
 		}
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
@@ -138,7 +138,7 @@ func (w *walk) each(
 			// One batch that cannot be read must not hide the rest.
 			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
 				"records", e.Records, "error", err)
-			s.advancePast(e, w.back)
+			source.advancePast(e, w.back)
 			continue
 		}
 		for i := range records {
@@ -146,12 +146,12 @@ func (w *walk) each(
 				i = len(records) - 1 - i
 			}
 			at := e.Position + uint64(i)
-			if !w.back && at < s.at {
+			if !w.back && at < source.at {
 				continue // seen before
 			}
-			s.at = at
+			source.at = at
 			if !w.back {
-				s.at++
+				source.at++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {
 				if errors.Is(err, errStopWalk) {
