@@ -33,6 +33,7 @@ const maxClockSkew = 24 * time.Hour
 // to each entry, before the filter is applied.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
+		// Page backward from f.Before, where 0 means the newest entry. Positions start at 1, so nothing precedes 1.
 		for at, end := f.Before, f.Before == 1; !end; {
 			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true)
 			if err = errors.Join(err, ctx.Err()); err != nil {
@@ -97,6 +98,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	out.Topics = decoded.Topics()
 	out.Roles = decoded.ActorRoles()
 	out.Actor = decoded.Actor.String()
+	// A user without an account number was not logged in.
 	if decoded.Actor == ledger.ActorUser && decoded.Number == 0 {
 		out.Actor = "stranger"
 	} else if decoded.Number != 0 || len(rec.Parts) > 1 {

@@ -8,7 +8,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Holdings returns how far this site holds its own alerts of earlier epochs, or nil if that cannot be determined.
+// Holdings returns, for each earlier epoch of this site, the last of its own alerts that it still has, or nil if that
+// cannot be determined. A site above uses this to search only the alerts that this site has lost.
 func (r *Reader) Holdings() *wire.Holdings {
 	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}
@@ -54,6 +55,7 @@ func (r *Reader) SearchCopies(
 	return matched, err
 }
 
+// heldThrough returns the last sequence number of a stream that h includes, or 0.
 func heldThrough(h *wire.Holdings, stream journal.Lane) uint64 {
 	for _, l := range h.GetLanes() {
 		if l.GetEpoch() == stream.Epoch && l.GetClass() == uint32(stream.Class) {

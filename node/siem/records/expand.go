@@ -12,10 +12,13 @@ import (
 // its error messages.
 func Expand(expr string) logsql.Expansion {
 	now := time.Now()
+	// Leave the expression alone if it compares a field of the older language, or is explicitly marked as being in it.
 	if fields, _ := fieldquery.Choose(expr, now, true); fields != nil || strings.HasPrefix(expr, fieldquery.Mark("")) {
 		return logsql.Expansion{Text: expr}
 	}
 	expansion := logsql.Expand(expr)
+	// Signs is the input with full-width punctuation replaced by ASCII. That form may be in the older language too, or
+	// fail in both languages, and is then returned without further expansion.
 	_, err := logsql.Parse(expansion.Signs, now, nil)
 	fields, fieldErr := fieldquery.Choose(expansion.Signs, now, err == nil)
 	if fields != nil || fieldErr != nil && (expansion.Err != nil || len(expansion.Unknown) > 0) {

@@ -72,6 +72,7 @@ func (r *Reader) OfType(
 	class wire.Class, recordType string,
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
+		// A walk merges two journals. Marking the second as ended reads only this class.
 		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {

@@ -248,6 +248,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	if err != nil {
 		return err
 	}
+	// An empty call tells the caller that the start position is fixed.
 	if err := emit(nil); err != nil {
 		return err
 	}

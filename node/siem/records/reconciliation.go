@@ -62,6 +62,8 @@ func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, e
 	return out, nil
 }
 
+// export writes the wanted streams (journal.Lane identifies one) with their epoch records and signatures, and then
+// their batches. It leaves out batches that arrived after the ends were signed.
 func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
@@ -165,7 +167,7 @@ func (r *Reader) exportClass(
 			if err != nil {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
-			// in the file, only the next batch would reveal the change
+			// Check the batch against its hash here. In the exported file, a change would show only at the next batch.
 			if journal.RootOf(journal.Leaves(records)) != e.Root {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}

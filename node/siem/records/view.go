@@ -32,6 +32,8 @@ func (r *Reader) page(
 		if err != nil || page.Away == nil {
 			return page.Entries, page.Next, page.End, err
 		}
+		// The next entries belong to a run (a range of the journal) that has left the ledger. Skip it if it has
+		// expired, and otherwise read it from the archive.
 		run := page.Away
 		switch {
 		case run.Expired && back:
