@@ -46,23 +46,23 @@ standard error, and is "alerts" with --json.
 				e.Notef("%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
 			var total api.AlertTotal // summed here, because a node of an earlier release sends no total
-			for _, l := range b.Streams {
-				total.Add(l)
+			for _, stream := range b.Streams {
+				total.Add(stream)
 			}
 			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
 				total.Produced, total.Delivered, total.Shed, total.Pending)
-			for _, l := range b.Streams {
-				if l.Halted {
+			for _, stream := range b.Streams {
+				if stream.Halted {
 					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n",
-						l.Origin, l.Epoch, l.Class, l.Disputed)
+						stream.Origin, stream.Epoch, stream.Class, stream.Disputed)
 				}
 			}
 			return command.PrintAll(f, b.Streams, []string{
 				"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>",
-			}, func(l api.Balance) []any {
+			}, func(stream api.Balance) []any {
 				return []any{
-					l.Origin, command.Word(l.Class), formatEpoch(e, l.Epoch), l.Signed,
-					l.Produced, l.Delivered, l.Shed, l.Pending, l.Branches,
+					stream.Origin, command.Word(stream.Class), formatEpoch(e, stream.Epoch), stream.Signed,
+					stream.Produced, stream.Delivered, stream.Shed, stream.Pending, stream.Branches,
 				}
 			})
 		},
@@ -99,14 +99,14 @@ investigate the site that altered them, and resume the stream. The altered recor
 				f.Args[0]); err != nil {
 				return err
 			}
-			l, err := Resume(ctx, c, ResumeRequest{Stream: f.Args[0], Reason: *reason})
+			stream, err := Resume(ctx, c, ResumeRequest{Stream: f.Args[0], Reason: *reason})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, l)
+				return command.PrintJSON(e.Stdout, stream)
 			}
-			e.Printf("%s resumes after record %d\n", terminal.Clean(f.Args[0]), l.Produced)
+			e.Printf("%s resumes after record %d\n", terminal.Clean(f.Args[0]), stream.Produced)
 			return nil
 		},
 	}
@@ -236,10 +236,10 @@ printed when it was created, or give it with --root.
 			}
 			if err := command.PrintAll(f, r.Lanes, []string{
 				"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts",
-			}, func(l *proof.StreamReport) []any {
+			}, func(stream *proof.StreamReport) []any {
 				return []any{
-					l.Origin, command.Word(l.Class.Word()), formatEpoch(e, l.Epoch), l.First,
-					l.Last, l.Records, l.GivenUp, l.Signed, formatLastReceipt(e, l),
+					stream.Origin, command.Word(stream.Class.Word()), formatEpoch(e, stream.Epoch), stream.First,
+					stream.Last, stream.Records, stream.GivenUp, stream.Signed, formatLastReceipt(e, stream),
 				}
 			}); err != nil {
 				return err
@@ -251,10 +251,10 @@ printed when it was created, or give it with --root.
 	}
 }
 
-func formatLastReceipt(e command.Env, l *proof.StreamReport) string {
-	if len(l.Receipts) == 0 {
+func formatLastReceipt(e command.Env, stream *proof.StreamReport) string {
+	if len(stream.Receipts) == 0 {
 		return "-"
 	}
-	last := l.Receipts[len(l.Receipts)-1]
+	last := stream.Receipts[len(stream.Receipts)-1]
 	return e.Sprintf("%s to %d, %s", last.By, last.Seq, command.FormatTime(last.At))
 }

@@ -40,7 +40,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openReaders(); err != nil {
 		return err
 	}
-	m.countRecords()
+	m.registerMetrics()
 	return nil
 }
 

@@ -50,7 +50,7 @@ func (p *AlertParams) filter(limit int) (api.AlertFilter, error) {
 // AlertRoutes declares the routes that list and tail alerts.
 func AlertRoutes(s *api.Router, alerts AlertService) {
 	const tag = "alerts"
-	type page struct {
+	type pageInput struct {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 	}
@@ -60,14 +60,14 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 		ID:      "alerts",
 		Need:    user.RightAlerts,
 		Summary: "One page of alerts",
-	}, func(ctx context.Context, in *page) (api.AlertPage, error) {
+	}, func(ctx context.Context, in *pageInput) (api.AlertPage, error) {
 		f, err := in.filter(in.Limit)
 		if err != nil {
 			return api.AlertPage{}, err
 		}
 		return alerts.Alerts(ctx, f)
 	})
-	type ids struct {
+	type idsInput struct {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 	}
@@ -77,7 +77,7 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 		ID:      "alert-ids",
 		Need:    user.RightAlerts,
 		Summary: "One page of what makes records the same everywhere, for counting",
-	}, func(ctx context.Context, in *ids) (api.AlertIDPage, error) {
+	}, func(ctx context.Context, in *idsInput) (api.AlertIDPage, error) {
 		f, err := in.filter(in.Limit)
 		if err != nil {
 			return api.AlertIDPage{}, err
@@ -90,14 +90,14 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 // tailRoute registers the route that streams alerts as they are committed: one JSON value per line, or server-sent
 // events if the client asks for them.
 func tailRoute(s *api.Router, alerts AlertService, tag string) {
-	type from struct {
+	type tailInput struct {
 		After  string `query:"after" doc:"position to go on behind; \"start\": the oldest; nothing: from now on"`
 		Origin string `query:"origin"`
 		Expr   string `query:"q" maxLength:"4096"`
 		Last   string `header:"Last-Event-ID" doc:"position of the last event that a browser saw"`
 		Accept string `header:"Accept"`
 	}
-	o := api.Operation{
+	op := api.Operation{
 		Method:      "GET",
 		Path:        api.RouteAlertTail,
 		ID:          "tail-alerts",
@@ -105,7 +105,7 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 		LongRunning: true,
 		Summary:     "Alerts as they are committed, until the caller hangs up",
 	}
-	huma.Register(s.Huma, o.Describe(tag), func(_ context.Context, in *from) (*huma.StreamResponse, error) {
+	huma.Register(s.Huma, op.Describe(tag), func(_ context.Context, in *tailInput) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
 			if in.Last != "" {
@@ -116,7 +116,7 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 				out.send)
 			switch {
 			case err != nil && !out.started:
-				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
+				api.Refuse(w, s.Problem(ctx.Context(), op.ID, err))
 			case err != nil && ctx.Context().Err() == nil:
 				s.Log.Debug("alert tail ended", "error", err)
 			}
@@ -136,11 +136,11 @@ type alertStream struct {
 func (s *alertStream) send(list []api.Alert) error {
 	if !s.started {
 		s.started = true
-		kind := "application/x-ndjson"
+		contentType := "application/x-ndjson"
 		if s.isSSE {
-			kind = eventStream
+			contentType = eventStream
 		}
-		s.w.Header().Set("Content-Type", kind)
+		s.w.Header().Set("Content-Type", contentType)
 		s.w.Header().Set("Cache-Control", "no-store")
 		s.w.WriteHeader(http.StatusOK)
 	}

@@ -54,7 +54,7 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 
 // AuditSummary counts the audit entries, and returns the state of each site's audit chain.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
-	sum, countErr := m.auditLines(ctx, f).Count()
+	summary, countErr := m.auditLines(ctx, f).Count()
 	chains, chainsErr := m.Reader.AuditChains(m.Parent() == nil)
 	tree, treeErr := m.tree.Subtree()
 	for _, s := range tree.GetSites() {
@@ -62,8 +62,8 @@ func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.Audit
 			chains[i].Name = cmp.Or(s.GetName(), s.GetSite())
 		}
 	}
-	sum.Chains = chains
-	return sum, errors.Join(countErr, chainsErr, treeErr)
+	summary.Chains = chains
+	return summary, errors.Join(countErr, chainsErr, treeErr)
 }
 
 // ExportAudit records the export in the audit trail, and returns a function that writes the file.
@@ -123,7 +123,7 @@ func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, e
 	return m.Reader.Export(ctx, r)
 }
 
-func (m *Module) countRecords() {
+func (m *Module) registerMetrics() {
 	m.Counter("fengsui_records_unread_total", "Records left out of answers because their files are damaged.",
 		m.Reader.Unread)
 }
