@@ -266,6 +266,7 @@ func alertTailCommand() command.Command {
 					return command.PrintJSON(e.Stdout, a)
 				}
 				row := AlertRow(e, a)
+				// Print the time, sensor, severity, source, destination and message.
 				_, err := fmt.Fprintf(e.Stdout, "%s  %s  %v  %s → %s  %s\n", row[0], row[1], row[2], row[3], row[4],
 					terminal.Clean(fmt.Sprint(row[len(row)-1])))
 				return err

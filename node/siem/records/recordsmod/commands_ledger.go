@@ -69,7 +69,7 @@ standard error, and is "alerts" with --json.
 	}
 }
 
-// formatEpoch formats an epoch for display, as the time at which it began.
+// formatEpoch formats an epoch for display. An epoch's number is the Unix time at which it began.
 func formatEpoch(e command.Env, epoch uint32) string {
 	if epoch < 1<<16 { // in format 1, epochs were numbered consecutively
 		return e.Sprintf("epoch %d", epoch)

@@ -91,6 +91,8 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 // events if the client asks for them.
 func tailRoute(s *api.Router, alerts AlertService, tag string) {
 	type tailInput struct {
+		// After is the position after which to continue. "start" begins with the oldest alert, and "" with the next new
+		// one.
 		After  string `query:"after" doc:"position to go on behind; \"start\": the oldest; nothing: from now on"`
 		Origin string `query:"origin"`
 		Expr   string `query:"q" maxLength:"4096"`

@@ -81,6 +81,8 @@ type LedgerService interface {
 
 // AuditExport is a request to export audit entries as a file.
 type AuditExport struct {
+	// The format fsx carries proofs for `fengsui ledger verify`. It ignores Until, because a proof must extend to the
+	// newest entry.
 	Format string    `json:"format" enum:"csv,jsonl,fsx" doc:"fsx proves itself to fengsui ledger verify, and so goes on to the newest line"`
 	Since  time.Time `json:"since,omitzero"`
 	Until  time.Time `json:"until,omitzero"`
