@@ -31,13 +31,13 @@ func (s *Site) searchEvents(
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
 	masking := s.maskingFor(q)
-	x := Expand(q.GetStore(), q.GetExpr())
-	if x.Err != nil {
-		return 0, nil, x.Err
+	expansion := Expand(q.GetStore(), q.GetExpr())
+	if expansion.Err != nil {
+		return 0, nil, expansion.Err
 	}
 	now := time.Now()
 	sealed := s.sealedValues(q, masking)
-	parsed, err := logsql.Parse(x.Text, now, sealed)
+	parsed, err := logsql.Parse(expansion.Text, now, sealed)
 	if err == nil {
 		err = s.checkAllowedFields(q, parsed, masking)
 	}
@@ -50,18 +50,18 @@ func (s *Site) searchEvents(
 		End:   timeFromNanos(q.GetUntil()),
 		Only:  only,
 	}
-	if fast, ok := logsql.Indexed(x.Text, now, sealed); ok {
+	if fast, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
 		storeQuery.Query = fast
 		storeQuery.Indexed = true
 	}
 	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
 		storeQuery.Hidden = columns(q.GetHidden())
 	}
-	a := eventSearch{s, ctx, c, q, storeQuery, found, masking}
+	search := eventSearch{s, ctx, c, q, storeQuery, found, masking}
 	if parsed.Piped {
-		return a.runPiped()
+		return search.runPiped()
 	}
-	rows, err := a.newest()
+	rows, err := search.newest()
 	if err != nil {
 		return 0, nil, err
 	}
@@ -70,18 +70,18 @@ func (s *Site) searchEvents(
 			break
 		}
 	}
-	switch f := q.GetFigure(); {
-	case f.GetStep() > 0:
-		return a.histogram(f)
-	case f != nil:
-		stats, err = a.top(f)
+	switch aggregation := q.GetFigure(); {
+	case aggregation.GetStep() > 0:
+		return search.histogram(aggregation)
+	case aggregation != nil:
+		stats, err = search.top(aggregation)
 		if err != nil {
 			return 0, nil, err
 		}
 	case len(rows) < int(q.GetLimit()) && q.GetAfter() == nil:
 		return uint64(len(rows)), nil, nil
 	}
-	n, err = s.Store.Count(ctx, c, a.storeQuery)
+	n, err = s.Store.Count(ctx, c, search.storeQuery)
 	return n, stats, err
 }
 
@@ -258,9 +258,9 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	return b
 }
 
-func (s *eventSearch) histogram(f *wire.Figure) (n uint64, _ *wire.Figures, err error) {
-	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(f.GetStep()),
-		time.Duration(f.GetOffset()))
+func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Figures, err error) {
+	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(aggregation.GetStep()),
+		time.Duration(aggregation.GetOffset()))
 	stats := &wire.Figures{}
 	for _, b := range list {
 		n += b.Count
@@ -269,10 +269,10 @@ func (s *eventSearch) histogram(f *wire.Figure) (n uint64, _ *wire.Figures, err 
 	return n, newestSteps(stats), err
 }
 
-func (s *eventSearch) top(f *wire.Figure) (*wire.Figures, error) {
-	field := logsql.Column(f.GetField())
+func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Figures, error) {
+	field := logsql.Column(aggregation.GetField())
 	storeQuery := s.storeQuery
-	if only := f.GetOnly(); len(only) > 0 {
+	if only := aggregation.GetOnly(); len(only) > 0 {
 		quoted := make([]string, len(only))
 		for i, v := range only {
 			quoted[i] = strconv.Quote(v)
@@ -280,7 +280,7 @@ func (s *eventSearch) top(f *wire.Figure) (*wire.Figures, error) {
 		storeQuery.Only = append(slices.Clip(storeQuery.Only),
 			strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
-	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(f))
+	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))
 	if err != nil {
 		return nil, err
 	}
@@ -288,8 +288,8 @@ func (s *eventSearch) top(f *wire.Figure) (*wire.Figures, error) {
 	for _, m := range list {
 		counts[m.Value] = m.Count
 	}
-	stats := query.AggregateCounts(f, counts)
-	if len(f.GetOnly()) == 0 {
+	stats := query.AggregateCounts(aggregation, counts)
+	if len(aggregation.GetOnly()) == 0 {
 		stats.Rest = max(stats.Rest, rest)
 	}
 	return stats, nil

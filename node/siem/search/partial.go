@@ -17,11 +17,11 @@ func (p Partial) Search(ctx context.Context, q *wire.Query, found func(*wire.Row
 		return p.Site.Search(ctx, q, found)
 	}
 	ctx, gap := cluster.AllowPartial(ctx)
-	n, sums, err := p.Site.Search(ctx, q, found)
+	n, stats, err := p.Site.Search(ctx, q, found)
 	if gap() != "" && err == nil {
 		err = missingError(gap())
 	}
-	return n, sums, err
+	return n, stats, err
 }
 
 var _ query.Copies = Partial{}

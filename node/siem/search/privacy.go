@@ -26,11 +26,11 @@ func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.S
 	if s.Seals == nil {
 		return nil
 	}
-	never := privacy.KindsOf(q.GetHidden())
+	forbidden := privacy.KindsOf(q.GetHidden())
 	if masking != nil {
-		never = append(never, masking.Hidden()...)
+		forbidden = append(forbidden, masking.Hidden()...)
 	}
-	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: never}
+	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: forbidden}
 }
 
 // needsLedgerSearch reports whether an alert query must go to the ledger because it matches parts of values. The event
@@ -52,24 +52,24 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	refuse := func(name string) error {
 		return wire.Refuse(wire.CodeForbidden, "%s does not leave this site: ask there", name)
 	}
-	lines := parsed.Anywhere
+	readsWholeLines := parsed.Anywhere
 	for _, name := range parsed.Names {
-		begin, all := strings.CutSuffix(name, "*")
-		n, known := event.Lookup(name)
-		if all && masking.DropsAny(begin) || known && masking.Drops(n) || slices.Contains(q.GetHidden(), name) {
+		prefix, isWildcard := strings.CutSuffix(name, "*")
+		field, known := event.Lookup(name)
+		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) || slices.Contains(q.GetHidden(), name) {
 			return refuse(name)
 		}
-		lines = lines || all || isWholeLine(name)
+		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
 	}
-	if lines && masking.DropsPlain(s.Seals) {
+	if readsWholeLines && masking.DropsPlain(s.Seals) {
 		return wire.Refuse(wire.CodeForbidden,
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
 	}
-	top := q.GetFigure().GetField()
-	if n, known := event.Lookup(top); known && masking.Changes(n) || slices.Contains(q.GetHidden(), top) {
-		return refuse(top)
+	topField := q.GetFigure().GetField()
+	if field, known := event.Lookup(topField); known && masking.Changes(field) || slices.Contains(q.GetHidden(), topField) {
+		return refuse(topField)
 	}
-	if isWholeLine(top) {
+	if isWholeLine(topField) {
 		return wire.Refuse(wire.CodeForbidden, "a list of whole lines cannot be masked: ask for rows, or ask there")
 	}
 	return nil

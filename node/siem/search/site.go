@@ -54,8 +54,8 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 		// counting in the store is faster than scanning the ledger
 		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
 			s.Mirror.Current(ctx) {
-			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
-			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, own)
+			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
+			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
 		} else {
 			stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
 				n, err = s.Records.Search(ctx, recordQuery, each)
@@ -158,7 +158,7 @@ func searchAlerts(
 	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
 ) (*wire.Figures, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
-	f := q.GetFigure()
+	aggregation := q.GetFigure()
 	counts := map[string]uint64{}
 	steps := map[int64]uint64{}
 	recordQuery := records.Query{
@@ -173,10 +173,10 @@ func searchAlerts(
 			p.add(row)
 		}
 		switch {
-		case f.GetStep() > 0:
-			steps[stepStart(m.At, f)]++
-		case f != nil:
-			if v := m.Get(f.GetField()); v != "" {
+		case aggregation.GetStep() > 0:
+			steps[stepStart(m.At, aggregation)]++
+		case aggregation != nil:
+			if v := m.Get(aggregation.GetField()); v != "" {
 				counts[v]++
 			}
 		}
@@ -191,10 +191,10 @@ func searchAlerts(
 		}
 	}
 	switch {
-	case f == nil:
+	case aggregation == nil:
 		return nil, err
-	case f.GetStep() == 0:
-		return query.AggregateCounts(f, counts), err
+	case aggregation.GetStep() == 0:
+		return query.AggregateCounts(aggregation, counts), err
 	}
 	stats := &wire.Figures{}
 	for at, count := range steps {
@@ -204,17 +204,17 @@ func searchAlerts(
 }
 
 // newestSteps sorts histogram steps by time, and keeps the newest ones that fit in a message.
-func newestSteps(f *wire.Figures) *wire.Figures {
-	slices.SortFunc(f.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
-	f.Steps = f.Steps[max(0, len(f.Steps)-wire.AggregateStepsMax):]
-	return f
+func newestSteps(stats *wire.Figures) *wire.Figures {
+	slices.SortFunc(stats.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
+	stats.Steps = stats.Steps[max(0, len(stats.Steps)-wire.AggregateStepsMax):]
+	return stats
 }
 
 // stepStart returns the start of the histogram step that contains at.
-func stepStart(at int64, f *wire.Figure) int64 {
-	into := (at - f.GetOffset()) % f.GetStep()
+func stepStart(at int64, aggregation *wire.Figure) int64 {
+	into := (at - aggregation.GetOffset()) % aggregation.GetStep()
 	if into < 0 {
-		into += f.GetStep()
+		into += aggregation.GetStep()
 	}
 	return at - into
 }
