@@ -23,7 +23,8 @@ const (
 	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// searchEvents queries the event store.
+// searchEvents queries the event store, restricted by the extra filters in only. It returns the number of matches and
+// the aggregation (wire.Figure: a histogram or a top list), if q asks for one.
 func (s *Site) searchEvents(
 	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string,
 ) (n uint64, stats *wire.Figures, err error) {
@@ -78,6 +79,7 @@ func (s *Site) searchEvents(
 		if err != nil {
 			return 0, nil, err
 		}
+	// A first page that is not full holds all matches, so no count query is needed.
 	case len(rows) < int(q.GetLimit()) && q.GetAfter() == nil:
 		return uint64(len(rows)), nil, nil
 	}
@@ -110,7 +112,7 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
 	wanted := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
-		id := rowID("", ^n) // preserves the order of the rows
+		id := rowID("", ^n) // rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
 		n++
 		if wanted {
 			wanted = s.found(&wire.Row{
@@ -184,6 +186,7 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 	storeQuery.End = time.Unix(0, at+1)
 	// sequence numbers of other sites are unrelated to this site's
 	if after != nil && after.GetOrigin() == s.site.Records.Site().String() {
+		// The ID begins with the inverted sequence number; see rowID.
 		var sequence uint64
 		for _, b := range after.GetId()[:8] {
 			sequence = sequence<<8 | uint64(b)

@@ -27,6 +27,7 @@ func ProgramLimits() Limits     { return Limits{5 * time.Second, 1, 1000, 24 * t
 // that cannot be parsed is accepted, so that the site that runs it reports the error.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
 	parsed, err := logsql.Parse(logsql.Expand(q.GetExpr()).Text, now, nil)
+	// Only a top list or a computation without a filter, in the event store, counts as a full scan.
 	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" ||
 		q.GetStore() == Alerts {
 		return nil

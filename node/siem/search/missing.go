@@ -9,7 +9,7 @@ func (e missingError) Error() string { return string(e) }
 
 func (missingError) Is(target error) bool { return target == query.ErrBehind }
 
-// checkMissing returns an error if the answer lacks logs that exist only as copies.
+// checkMissing returns an error if the answer lacks logs, because they exist only as copies that are not searched.
 func (s *Site) checkMissing() error {
 	if s.Missing == nil {
 		return nil

@@ -51,7 +51,8 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		// counting in the store is faster than scanning the ledger
+		// A query for a count or an aggregation alone is faster in the event store than as a scan of the ledger,
+		// provided that the store has all alerts.
 		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
 			s.Mirror.Current(ctx) {
 			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
@@ -221,7 +222,8 @@ func stepStart(at int64, aggregation *wire.Figure) int64 {
 
 var _ query.Searcher = (*Site)(nil)
 
-// rowID returns the ID of an event's row. Rows with equal timestamps are ordered by ID, which puts the newest first.
+// rowID returns the ID of an event's row: the inverted sequence number, followed by the start of the node's name. Rows
+// with equal timestamps are ordered by ID, so the inversion puts the newest first.
 func rowID(node string, sequence uint64) []byte {
 	id := make([]byte, wire.IDBytes)
 	for i := range 8 {
