@@ -115,8 +115,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	if err != nil {
 		return r, nil, command.Usagef("--until: %v", err)
 	}
-	_, east := time.Now().In(zone).Zone()
-	r.Offset = -time.Duration(east) * time.Second // so that days begin at midnight
+	_, utcOffset := time.Now().In(zone).Zone()
+	r.Offset = -time.Duration(utcOffset) * time.Second // so that days begin at midnight
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
@@ -313,23 +313,23 @@ const unmaskBatchSize = 100
 // unmask replaces this site's events in the result with their decrypted form.
 func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *api.QueryResult) error {
 	id := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
-	at := map[string]int{}
+	indexByID := map[string]int{}
 	var ids []string
 	for i, e := range r.Events {
 		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
 			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
 				return strings.Contains(s, "<sealed_")
 			}) {
-			ids, at[id(e)] = append(ids, id(e)), i
+			ids, indexByID[id(e)] = append(ids, id(e)), i
 		}
 	}
 	for batch := range slices.Chunk(ids, unmaskBatchSize) {
-		clear, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason})
+		unmasked, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason})
 		if err != nil {
 			return err
 		}
-		for _, e := range clear.Events {
-			if i, ok := at[id(e)]; ok {
+		for _, e := range unmasked.Events {
+			if i, ok := indexByID[id(e)]; ok {
 				r.Events[i] = e
 			}
 		}

@@ -44,19 +44,19 @@ func hiddenFields(c *api.Caller) []string {
 // records only events that were shown.
 func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) {
 	out := Unmasked{Events: []api.Event{}}
-	var ids []string
+	var filters []string
 	for _, id := range r.Events {
 		if !strings.HasPrefix(id, m.Site.String()+"/") {
 			return out, api.Problemf(api.CodeRefused, "ask at the site that keeps it", "%q is not an event of %s", id,
 				m.Site)
 		}
-		ids = append(ids, fmt.Sprintf("event.id:=%q", id))
+		filters = append(filters, fmt.Sprintf("event.id:=%q", id))
 	}
 	found, err := m.runQuery(ctx, api.QueryRequest{
-		Expr:     strings.Join(ids, " or "),
+		Expr:     strings.Join(filters, " or "),
 		Store:    r.Store,
 		Deadline: search.InteractiveLimits().Deadline,
-		Limit:    len(ids),
+		Limit:    len(filters),
 	})
 	if err != nil {
 		return out, err
@@ -83,11 +83,11 @@ func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
 	if site := e["fengsui.site"]; site != "" && site != m.Site.String() {
 		return e
 	}
-	clear := make(api.Event, len(e))
+	plain := make(api.Event, len(e))
 	for name, text := range e {
-		clear[name] = seals.OpenValue(text)
+		plain[name] = seals.OpenValue(text)
 	}
-	return clear
+	return plain
 }
 
 // exportPageRows is how many rows of an export are requested at once.

@@ -106,18 +106,18 @@ func (m *Module) runQueryWith(
 	r api.QueryRequest,
 	ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {
-	limits, who := limitsFor(api.CallerOf(ctx))
-	done, ok := m.concurrency.Acquire(who, limits.Concurrent)
+	limits, callerKey := limitsFor(api.CallerOf(ctx))
+	release, ok := m.concurrency.Acquire(callerKey, limits.Concurrent)
 	if !ok {
 		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",
 			"%d queries are already running", limits.Concurrent)
 	}
-	defer done()
+	defer release()
 	r.Deadline = min(r.Deadline, limits.Deadline)
 	r.Limit = min(r.Limit, limits.Rows)
 	q := &wire.Query{
 		Asker:       m.Site.String(),
-		Expr:        plainExpr(&r),
+		Expr:        expandedExpr(&r),
 		Scope:       m.Site.String(),
 		Limit:       uint32(r.Limit),
 		BudgetBytes: wire.QueryBytesMax,
@@ -162,7 +162,7 @@ func (m *Module) runQueryWith(
 		return api.QueryResult{}, err
 	}
 	q.Id = id[:]
-	a, err := ask(ctx, q)
+	answer, err := ask(ctx, q)
 	// the event store is unavailable; a query needs no quorum
 	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable {
 		return api.QueryResult{}, api.Problemf(api.CodeUnavailable,
@@ -171,7 +171,7 @@ func (m *Module) runQueryWith(
 	if err != nil {
 		return api.QueryResult{}, api.LedgerProblem(err)
 	}
-	return resultOf(a, q), nil
+	return resultOf(answer, q), nil
 }
 
 func nanos(t time.Time) int64 {
@@ -215,8 +215,8 @@ func parseRowCursor(s string) (*wire.Row, error) {
 	return r, nil
 }
 
-func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
-	words := map[wire.Completeness]string{
+func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
+	statusNames := map[wire.Completeness]string{
 		wire.Answered: "answered",
 		wire.Partial:  "partial",
 		wire.Late:     "late",
@@ -224,15 +224,15 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 		wire.Refused:  "refused",
 	}
 	out := api.QueryResult{
-		ID:        hex.EncodeToString(a.ID[:]),
+		ID:        hex.EncodeToString(answer.ID[:]),
 		Rows:      []api.Alert{},
-		Matched:   a.Matched,
-		Complete:  a.Complete(),
+		Matched:   answer.Matched,
+		Complete:  answer.Complete(),
 		Sites:     []api.SiteAnswer{},
-		Elapsed:   a.Took,
-		Truncated: a.Matched > uint64(len(a.Rows)),
+		Elapsed:   answer.Took,
+		Truncated: answer.Matched > uint64(len(answer.Rows)),
 	}
-	for _, r := range a.Rows {
+	for _, r := range answer.Rows {
 		if r.GetType() == search.TypeEvent || r.GetType() == search.TypeGroup {
 			var e api.Event
 			// a newer site may send a payload that is not an event
@@ -248,21 +248,21 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 	}
 	// The row limit for a subtree's alerts is divided among the sites, so that result has no next page. A single site's
 	// list has one.
-	exact := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
-	if n := len(a.Rows); exact && n > 0 && n >= int(q.GetLimit()) && a.Rows[n-1].GetType() != search.TypeGroup {
-		out.Next = rowCursor(a.Rows[n-1])
+	pageable := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
+	if n := len(answer.Rows); pageable && n > 0 && n >= int(q.GetLimit()) && answer.Rows[n-1].GetType() != search.TypeGroup {
+		out.Next = rowCursor(answer.Rows[n-1])
 	}
-	for _, v := range a.Figures.GetValues() {
+	for _, v := range answer.Figures.GetValues() {
 		out.Top = append(out.Top, api.ValueCount{Value: v.GetValue(), Count: v.GetCount(), More: v.GetMore()})
 	}
-	for _, s := range a.Figures.GetSteps() {
+	for _, s := range answer.Figures.GetSteps() {
 		out.Steps = append(out.Steps, api.StepCount{At: time.Unix(0, s.GetAt()).UTC(), Count: s.GetCount()})
 	}
-	for _, s := range a.Sites {
-		copied, fromCopy := a.Copied[identity.Site(s.GetSite())]
+	for _, s := range answer.Sites {
+		copied, fromCopy := answer.Copied[identity.Site(s.GetSite())]
 		out.Sites = append(out.Sites, api.SiteAnswer{
 			Site:     s.GetSite(),
-			Status:   words[s.GetCompleteness()],
+			Status:   statusNames[s.GetCompleteness()],
 			Rows:     s.GetMatched(),
 			Elapsed:  time.Duration(s.GetTookMs()) * time.Millisecond,
 			Reason:   s.GetText(),

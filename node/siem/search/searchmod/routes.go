@@ -63,9 +63,9 @@ type QueryService interface {
 }
 
 // QueryRoutes declares the routes of queries, exports and saved searches.
-func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved SavedService) {
+func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:   "POST",
 		Path:     api.RouteQuery,
 		ID:       "query",
@@ -78,7 +78,7 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 		}
 		return queries.Query(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:           "POST",
 		Path:             api.RouteUnmask,
 		ID:               "unmask-events",
@@ -91,7 +91,7 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 	}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
-	o := api.Operation{
+	exportOp := api.Operation{
 		Method:           "POST",
 		Path:             api.RouteEventExport,
 		ID:               "export-events",
@@ -102,7 +102,7 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 		Summary:          "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
 		Description:      exportText,
 	}
-	huma.Register(s.Huma, o.Describe(tag),
+	huma.Register(router.Huma, exportOp.Describe(tag),
 		func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)
@@ -113,7 +113,7 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 					write, err = queries.ExportEvents(ctx.Context(), in.Body)
 				}
 				if err != nil {
-					api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
+					api.Refuse(w, router.Problem(ctx.Context(), exportOp.ID, err))
 					return
 				}
 				w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
@@ -126,8 +126,8 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 					func() error { return write(w) })
 			}}, nil
 		})
-	SavedRoutes(s, saved, tag)
-	deferredRoutes(s, deferred, tag)
+	SavedRoutes(router, saved, tag)
+	deferredRoutes(router, deferred, tag)
 }
 
 // Routes of deferred queries.
@@ -152,11 +152,11 @@ type DeferredQuery struct {
 	Result  api.QueryResult  `json:"result" doc:"its id is that of the question; in lists it has no rows"`
 }
 
-func deferredRoutes(s *api.Router, deferred *Module, tag string) {
+func deferredRoutes(router *api.Router, deferred *Module, tag string) {
 	type which struct {
 		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteDeferredQueries,
 		ID:      "defer-question",
@@ -169,7 +169,7 @@ func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 			}
 			return deferred.Defer(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteDeferredQueries,
 		ID:      "questions",
@@ -179,7 +179,7 @@ func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 		func(ctx context.Context, _ *api.NoInput) ([]DeferredQuery, error) {
 			return deferred.ListDeferred(ctx)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteDeferredQuery,
 		ID:      "question",
@@ -189,7 +189,7 @@ func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 		func(ctx context.Context, in *which) (DeferredQuery, error) {
 			return deferred.GetDeferred(ctx, in.ID)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteDeferredQuery,
 		ID:      "cancel-question",
@@ -220,13 +220,13 @@ type SavedSearch struct {
 type SavedService interface {
 	Saved(ctx context.Context) ([]SavedSearch, error)
 	// Save saves a new search or, if s has an ID, updates one. It returns the saved search.
-	Save(ctx context.Context, s SavedSearch) (SavedSearch, error)
+	Save(ctx context.Context, router SavedSearch) (SavedSearch, error)
 	Forget(ctx context.Context, id string) error
 }
 
 // SavedRoutes declares the routes of saved searches.
-func SavedRoutes(s *api.Router, saved SavedService, tag string) {
-	api.Handle(s, tag, api.Operation{
+func SavedRoutes(router *api.Router, saved SavedService, tag string) {
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteSavedSearches,
 		ID:      "saved-searches",
@@ -235,7 +235,7 @@ func SavedRoutes(s *api.Router, saved SavedService, tag string) {
 	}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
 		return saved.Saved(ctx)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "POST",
 		Path:    api.RouteSavedSearches,
 		ID:      "save-search",
@@ -247,7 +247,7 @@ func SavedRoutes(s *api.Router, saved SavedService, tag string) {
 	type which struct {
 		ID string `path:"id"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    api.RouteSavedSearch,
 		ID:      "forget-search",

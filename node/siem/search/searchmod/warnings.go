@@ -13,11 +13,11 @@ import (
 
 const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 
-// plainExpr returns the expanded query that is sent to all sites, so that older releases find the same rows. A query
+// expandedExpr returns the expanded query that is sent to all sites, so that older releases find the same rows. A query
 // that has an error, or would grow too long, is sent as typed, and each site parses it itself.
-func plainExpr(r *api.QueryRequest) string {
-	if x := search.Expand(r.Store, r.Expr); len(x.Text) <= wire.QueryExprBytesMax {
-		return x.Text
+func expandedExpr(r *api.QueryRequest) string {
+	if expanded := search.Expand(r.Store, r.Expr); len(expanded.Text) <= wire.QueryExprBytesMax {
+		return expanded.Text
 	}
 	return r.Expr
 }
@@ -30,11 +30,11 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 			m.lacksField(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
-	x := search.Expand(r.Store, r.Expr)
-	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(x.Unknown, r.Top) {
-		x.Unknown = append(x.Unknown, search.Expand(r.Store, logsql.HasField(r.Top)).Unknown...)
+	expanded := search.Expand(r.Store, r.Expr)
+	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.Unknown, r.Top) {
+		expanded.Unknown = append(expanded.Unknown, search.Expand(r.Store, logsql.HasField(r.Top)).Unknown...)
 	}
-	for _, w := range x.Warnings(lacks) {
+	for _, w := range expanded.Warnings(lacks) {
 		list = append(list, api.QueryWarning(w))
 	}
 	return list
