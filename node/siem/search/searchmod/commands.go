@@ -171,6 +171,7 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		return showDeferred(f.Flags, q, zone)
 	}
 	if member := rowsMember(&request); member != "" {
+		// Declare which member of the JSON output holds the rows.
 		f.Rows(member)
 	}
 	progress := e.Progress()
@@ -316,6 +317,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	indexByID := map[string]int{}
 	var ids []string
 	for i, e := range r.Events {
+		// Select the events that were received at the site that returned them and that contain an encrypted value.
 		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
 			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
 				return strings.Contains(s, "<sealed_")

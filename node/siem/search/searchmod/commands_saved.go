@@ -159,6 +159,7 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	switch {
 	case r.Expr == "":
 		r.Expr = s.Expr
+	// A query without a pipe is only a filter, so another filter can be added to it.
 	case s.Expr != "" && !strings.Contains(s.Expr, "|"):
 		r.Expr = "(" + s.Expr + ") " + r.Expr
 	default:

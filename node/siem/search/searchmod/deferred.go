@@ -51,7 +51,8 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 	return out, nil
 }
 
-// callerDeferred lists the caller's deferred queries whose ids begin with id. The command line sees those of all users.
+// callerDeferred lists the caller's deferred queries whose ids begin with id. A non-empty id must match exactly one.
+// The command line sees those of all users.
 func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Query, error) {
 	caller := api.CallerOf(ctx)
 	list, err := m.deferredQueries().List(func(h deferred.Head) bool {
@@ -81,6 +82,7 @@ func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery
 	if err != nil {
 		return none, err
 	}
+	// Refuse results that may contain fields which are now hidden from the caller.
 	if len(list[0].Query.Hidden) < len(hiddenFields(api.CallerOf(ctx))) {
 		return none, api.Problemf(api.CodeRefused,
 			"run the query again", "this query was run with permission to read raw data, which you no longer have")

@@ -79,7 +79,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 
 // Unseal decrypts the encrypted values in an event of this site.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
-	// this site's ciphertext in another site's event was planted to get it decrypted
+	// Never decrypt another site's event: any of this site's ciphertext in it was planted to get it decrypted.
 	if site := e["fengsui.site"]; site != "" && site != m.Site.String() {
 		return e
 	}

@@ -34,6 +34,7 @@ func (m *Module) writeAlerts(
 		return out.Close()
 	}
 	for _, s := range first.Sites {
+		// The "!" limits the scope to that site, without the sites below it.
 		r.Scope, r.After = s.Site+"!", ""
 		for more := s.Rows > 0; more; more = r.After != "" {
 			page, err := m.NextPage(ctx, r.QueryRequest)
@@ -64,8 +65,9 @@ func checkComplete(page *api.QueryResult) error {
 func alertFields(a *api.Alert) map[string]string {
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 becomes ""
 	return map[string]string{
-		"@timestamp":             a.When().UTC().Format(time.RFC3339Nano),
-		"event.id":               a.ID,
+		"@timestamp": a.When().UTC().Format(time.RFC3339Nano),
+		"event.id":   a.ID,
+		// Level 1 is the most severe, whereas a higher event.severity is more severe.
 		"event.severity":         strconv.Itoa(5 - a.Level),
 		"event.count":            number(a.Count),
 		"event.original":         a.Line,

@@ -66,6 +66,8 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) ready() error {
+	// This service runs the deferred queries. Services stop in descending Order, and Why gives the reason for this
+	// one's.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "questions",
 		Order:   260,

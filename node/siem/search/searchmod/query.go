@@ -20,7 +20,8 @@ import (
 	"fengsui/node/siem/search"
 )
 
-// localSearcher returns the searcher with which this node answers queries for its site.
+// localSearcher returns the searcher with which this node answers queries for its site. Seals encrypts values in the
+// event store, and Masking supplies the masking rules for queries from other sites.
 func (m *Module) localSearcher() *search.Site {
 	s := &search.Site{
 		Records: m.records.Reader,
@@ -29,10 +30,13 @@ func (m *Module) localSearcher() *search.Site {
 		Seals:   m.masking.Seals,
 		Masking: m.masking.Answers,
 	}
+	// The pump moves events from the journal into the store. Stuck counts the events that the store has not accepted
+	// yet, and Missing says why some logs cannot be searched.
 	if m.events.Pump != nil {
 		s.Stuck = m.events.Pump.Stuck
 		s.Missing = m.events.MissingLogs
 	}
+	// Mirror reports whether the event store has all alerts of the ledger.
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
 	}
@@ -64,6 +68,8 @@ func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult
 	return out, err
 }
 
+// runQuery runs a query without auditing it. For a site below that cannot answer, it uses this site's copies of that
+// site's alerts.
 func (m *Module) runQuery(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	out, err := m.runQueryWith(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 		return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
@@ -101,6 +107,7 @@ func incompleteError(r *api.QueryResult) error {
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))
 }
 
+// runQueryWith applies the caller's limits to a request, converts it to a wire query, and runs that with ask.
 func (m *Module) runQueryWith(
 	ctx context.Context,
 	r api.QueryRequest,
@@ -137,6 +144,7 @@ func (m *Module) runQueryWith(
 	case "subtree":
 		q.Subtree = true
 	default:
+		// A site code selects that site and all below it, or with a trailing "!" that site alone.
 		code, alone := strings.CutSuffix(r.Scope, "!")
 		site, err := identity.ParseSite(code)
 		if err != nil {
@@ -163,7 +171,8 @@ func (m *Module) runQueryWith(
 	}
 	q.Id = id[:]
 	answer, err := ask(ctx, q)
-	// the event store is unavailable; a query needs no quorum
+	// CodeUnavailable means here that the event store is down. It is handled separately from ledger errors, because a
+	// query needs no quorum.
 	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable {
 		return api.QueryResult{}, api.Problemf(api.CodeUnavailable,
 			"look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
@@ -181,7 +190,7 @@ func nanos(t time.Time) int64 {
 	return t.UnixNano()
 }
 
-// aggregateOf returns the aggregation that a request asks for, or nil if it asks for rows.
+// aggregateOf returns the aggregation (a wire.Figure) that a request asks for, or nil if it asks for rows.
 func aggregateOf(r api.QueryRequest) *wire.Figure {
 	switch {
 	case r.Step > 0:
@@ -215,6 +224,7 @@ func parseRowCursor(s string) (*wire.Row, error) {
 	return r, nil
 }
 
+// resultOf converts the answer to query q into its API form. The answer's Figures hold the results of an aggregation.
 func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 	statusNames := map[wire.Completeness]string{
 		wire.Answered: "answered",

@@ -36,6 +36,7 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 
 // Save saves a search in the caller's name.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
+	// The body omits the fields that are stored separately or depend on the reader.
 	stored := s
 	stored.ID = ""
 	stored.Name = ""
