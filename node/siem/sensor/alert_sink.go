@@ -24,13 +24,13 @@ const (
 
 // alertSink receives the alerts of one source or replay, aggregates repeats, and passes them to the intake.
 type alertSink struct {
-	site  identity.Site
-	node  string
-	in    *ingest.Intake
-	job   *ingest.Job // nil for live traffic
-	ctx   context.Context
-	log   *slog.Logger
-	known alertcodec.Known
+	site   identity.Site
+	node   string
+	intake *ingest.Intake
+	job    *ingest.Job // nil for live traffic
+	ctx    context.Context
+	log    *slog.Logger
+	known  alertcodec.Known
 
 	groupOf func(*api.Alert) string // may be nil
 
@@ -52,20 +52,20 @@ type alertSink struct {
 type totals struct{ raised, emitted, unfolded atomic.Uint64 }
 
 func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
-	o := &alertSink{
+	sink := &alertSink{
 		site:    s.cfg.Site,
 		node:    s.cfg.Node,
-		in:      s.cfg.Intake,
+		intake:  s.cfg.Intake,
 		job:     job,
 		ctx:     ctx,
 		log:     s.cfg.Logger,
 		total:   &s.total,
 		groupOf: s.cfg.Group,
 	}
-	o.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
-	o.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, o.emit)
-	o.fold.Limit(s.cfg.FoldsMax)
-	return o
+	sink.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
+	sink.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
+	sink.fold.Limit(s.cfg.FoldsMax)
+	return sink
 }
 
 // raisedAlert is an alert and its packets.
@@ -86,9 +86,9 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	}
 	s.raised.Add(1)
 	s.total.raised.Add(1)
-	passed := s.fold.Passed
+	bypassedBefore := s.fold.Passed
 	s.fold.Add(a.Alert)
-	if s.fold.Passed > passed {
+	if s.fold.Passed > bypassedBefore {
 		s.total.unfolded.Add(1)
 	}
 	s.folding.Store(int64(s.fold.Len()))
@@ -174,10 +174,10 @@ func (s *alertSink) flushGroup() {
 }
 
 func (s *alertSink) put(r ingest.Record) {
-	if s.job != nil && s.in.Put(s.ctx, r, s.job) == nil {
+	if s.job != nil && s.intake.Put(s.ctx, r, s.job) == nil {
 		return
 	}
 	// The source is live, or the job is being cancelled. Alerts found during shutdown are still kept if there is
 	// capacity.
-	s.in.Offer(r)
+	s.intake.Offer(r)
 }

@@ -37,7 +37,7 @@ func (s *Sensor) currentSources() []*supervisedSource {
 
 func (s *Sensor) findSource(name string) *supervisedSource {
 	list := s.currentSources()
-	if i := slices.IndexFunc(list, func(w *supervisedSource) bool { return w.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(list, func(src *supervisedSource) bool { return src.Name == name }); i >= 0 {
 		return list[i]
 	}
 	return nil
@@ -48,31 +48,31 @@ func (s *Sensor) setRunning(r *runState) {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
 	s.running = r
-	for _, w := range s.sources {
-		s.start(w)
+	for _, src := range s.sources {
+		s.start(src)
 	}
 }
 
 // start starts a source if the sensor is running, and reports whether it did. The caller holds sourcesMu.
-func (s *Sensor) start(w *supervisedSource) bool {
+func (s *Sensor) start(src *supervisedSource) bool {
 	if s.running == nil {
 		return false
 	}
 	ctx, cancel := context.WithCancel(s.running.ctx)
 	ended := make(chan struct{})
-	w.cancel, w.ended = cancel, ended
+	src.cancel, src.ended = cancel, ended
 	s.running.all.Go(func() {
 		defer close(ended)
 		defer cancel()
-		s.supervise(ctx, w)
+		s.supervise(ctx, src)
 	})
 	return true
 }
 
 // stop stops a source and waits until its flows have ended and their alerts are emitted.
-func (s *Sensor) stop(w *supervisedSource) {
+func (s *Sensor) stop(src *supervisedSource) {
 	s.sourcesMu.Lock()
-	cancel, ended := w.cancel, w.ended
+	cancel, ended := src.cancel, src.ended
 	s.sourcesMu.Unlock()
 	if cancel != nil {
 		cancel()
@@ -83,16 +83,16 @@ func (s *Sensor) stop(w *supervisedSource) {
 // Add adds a source. While the sensor is running, it returns the error if the source cannot be opened; an interface is
 // kept and retried. Add, Remove and KeepEvidence must not be called concurrently.
 func (s *Sensor) Add(ctx context.Context, c Source) error {
-	w := newSupervisedSource(c)
+	src := newSupervisedSource(c)
 	s.sourcesMu.Lock()
-	s.sources = append(slices.Clip(s.sources), w)
-	started := s.start(w)
+	s.sources = append(slices.Clip(s.sources), src)
+	started := s.start(src)
 	s.sourcesMu.Unlock()
 	if !started {
 		return nil
 	}
 	select {
-	case err := <-w.firstOpen:
+	case err := <-src.firstOpen:
 		return err
 	case <-time.After(openTimeout):
 		return nil
@@ -104,7 +104,7 @@ func (s *Sensor) Add(ctx context.Context, c Source) error {
 // Remove stops and removes the source that has these settings.
 func (s *Sensor) Remove(c Source) {
 	list := s.currentSources()
-	i := slices.IndexFunc(list, func(w *supervisedSource) bool { return w.Source == c })
+	i := slices.IndexFunc(list, func(src *supervisedSource) bool { return src.Source == c })
 	if i < 0 {
 		return
 	}
@@ -121,11 +121,11 @@ func (s *Sensor) KeepEvidence(on bool) {
 	if s.recording.Swap(on) == on {
 		return
 	}
-	for _, w := range s.currentSources() {
-		if w.Interface != "" {
-			s.stop(w)
+	for _, src := range s.currentSources() {
+		if src.Interface != "" {
+			s.stop(src)
 			s.sourcesMu.Lock()
-			s.start(w)
+			s.start(src)
 			s.sourcesMu.Unlock()
 		}
 	}

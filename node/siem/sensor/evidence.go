@@ -16,7 +16,7 @@ import (
 // worker's goroutine.
 type pendingEvidence struct {
 	rec    *evidence.Recorder
-	out    *alertSink
+	sink   *alertSink
 	flowID uint64
 	draft  *evidence.Draft // for an alert that waits for a response, by when the ring buffer may have lost its packets
 }
@@ -44,7 +44,7 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 
 func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	q := evidence.Request{
-		ID: a.ID, Rule: ruleHash(a), FlowID: e.flowID, Time: a.Time, Comment: captureComment(a), Early: !e.out.grouped,
+		ID: a.ID, Rule: ruleHash(a), FlowID: e.flowID, Time: a.Time, Comment: captureComment(a), Early: !e.sink.grouped,
 		Level: evidence.Level(a.Level()), Kind: fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
@@ -54,8 +54,8 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	if sender.IsValid() {
 		q.Source = sender.Addr().String()
 	}
-	if e.out.groupOf != nil {
-		q.Group = e.out.groupOf(e.out.groupFields(a))
+	if e.sink.groupOf != nil {
+		q.Group = e.sink.groupOf(e.sink.groupFields(a))
 	}
 	return q
 }
@@ -68,7 +68,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		}
 		return end.Addr().Unmap().String()
 	}
-	b := &api.Alert{
+	fields := &api.Alert{
 		Origin:    s.site.String(),
 		Detector:  a.Detector,
 		SID:       a.SID,
@@ -79,11 +79,11 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		DestIP:    address(a.Dst),
 		Detected:  time.Now(),
 	}
-	b.Time = cmp.Or(a.Time, b.Detected)
+	fields.Time = cmp.Or(a.Time, fields.Detected)
 	if s.replayed != "" {
-		b.Time = b.Detected // see api.Alert.When
+		fields.Time = fields.Detected // see api.Alert.When
 	}
-	return b
+	return fields
 }
 
 // ruleHash identifies the rule that raised an alert, so that repeats in a flow share one file.

@@ -72,8 +72,8 @@ func (t *healthTracker) entry(name string, now time.Time) *sourceHealth {
 func (t *healthTracker) addEndedWorker(w *worker) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	l := t.entry(w.source, time.Now())
-	l.ended = pipeline.Sum(l.ended, w.pipe.Stats())
+	entry := t.entry(w.source, time.Now())
+	entry.ended = pipeline.Sum(entry.ended, w.pipe.Stats())
 }
 
 // Health returns the health of each configured source, by name.
@@ -90,34 +90,34 @@ func (s *Sensor) watchHealth(now time.Time) {
 }
 
 func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
-	b := &s.health
-	b.sampleMu.Lock()
-	defer b.sampleMu.Unlock()
+	tracker := &s.health
+	tracker.sampleMu.Lock()
+	defer tracker.sampleMu.Unlock()
 	sources := s.Sources()
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	due := now.Sub(b.sampled).Abs() >= healthStep
+	tracker.mu.Lock()
+	defer tracker.mu.Unlock()
+	due := now.Sub(tracker.sampled).Abs() >= healthStep
 	out := map[string]Health{}
 	current := map[string]*sourceHealth{}
 	for _, src := range sources {
-		l := b.entry(src.Name, now)
-		stats := []pipeline.Stats{l.ended}
+		entry := tracker.entry(src.Name, now)
+		stats := []pipeline.Stats{entry.ended}
 		for w := range s.workers {
 			if w.source == src.Name {
 				stats = append(stats, w.pipe.Stats())
 			}
 		}
 		sum := pipeline.Sum(stats...)
-		l.update(now, sum.Packets, sum.TCP, s.cfg.Pipeline.Faults(&sum), due)
-		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
-		out[src.Name] = l.Health
-		current[src.Name] = l
+		entry.update(now, sum.Packets, sum.TCP, s.cfg.Pipeline.Faults(&sum), due)
+		entry.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
+		out[src.Name] = entry.Health
+		current[src.Name] = entry
 	}
-	b.sources = current
+	tracker.sources = current
 	if due { // drops replays and removed sources
-		b.sampled = now
+		tracker.sampled = now
 	}
 	return out
 }

@@ -254,42 +254,42 @@ func addCounters(a, b source.Counters) source.Counters {
 }
 
 // supervise keeps a live source running; a file runs once.
-func (s *Sensor) supervise(ctx context.Context, w *supervisedSource) {
+func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		began := time.Now()
-		err := s.runSource(ctx, w)
-		w.reportOpened(err)
+		err := s.runSource(ctx, src)
+		src.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
-			w.set("stopped", nil, nil, nil)
+			src.set("stopped", nil, nil, nil)
 			return
-		case err == nil && w.Path != "":
-			w.set("done", nil, nil, nil)
-			s.cfg.Logger.Info("capture file has been read", "source", w.Name)
+		case err == nil && src.Path != "":
+			src.set("done", nil, nil, nil)
+			s.cfg.Logger.Info("capture file has been read", "source", src.Name)
 			return
-		case w.Path != "":
-			w.set("failed", err, nil, nil)
-			s.cfg.Logger.Error("capture file cannot be read", "source", w.Name, "error", err)
+		case src.Path != "":
+			src.set("failed", err, nil, nil)
+			s.cfg.Logger.Error("capture file cannot be read", "source", src.Name, "error", err)
 			return
 		}
 		if time.Since(began) > time.Minute {
 			retry.Reset()
 		}
 		wait := retry.Next()
-		w.set("retrying", err, nil, nil)
-		s.cfg.Logger.Error("capture has ended: trying again", "source", w.Name, "error", err, "in", wait)
+		src.set("retrying", err, nil, nil)
+		s.cfg.Logger.Error("capture has ended: trying again", "source", src.Name, "error", err, "in", wait)
 		if !task.Sleep(ctx, wait) {
 			return
 		}
 	}
 }
 
-func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
+func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) error {
 	var runs []source.Source
 	var job *ingest.Job
-	if w.Path != "" {
-		src, err := s.cfg.OpenFile(w.Source, w.Speed > 0)
+	if supervised.Path != "" {
+		src, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
 		if err != nil {
 			return err
 		}
@@ -297,23 +297,23 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 		job = &ingest.Job{}
 	} else {
 		var err error
-		runs, err = s.cfg.OpenInterface(w.Source, func(cause error) { s.onInterfaceChange(w, cause) })
+		runs, err = s.cfg.OpenInterface(supervised.Source, func(cause error) { s.onInterfaceChange(supervised, cause) })
 		if err != nil {
 			return err
 		}
 	}
 	out := newAlertSink(ctx, s, job)
-	if w.Path != "" && w.Speed <= 0 {
-		out.replayed, out.grouped = w.Name, true
+	if supervised.Path != "" && supervised.Speed <= 0 {
+		out.replayed, out.grouped = supervised.Name, true
 	}
-	w.set("running", nil, out, runs)
+	supervised.set("running", nil, out, runs)
 	defer out.flush()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	errs := make(chan error, len(runs))
 	for _, src := range runs {
 		go func() { // waited for below
-			err := s.pump(ctx, samplingSource{src, w}, s.newWorker(w.Name, out), out)
+			err := s.pump(ctx, samplingSource{src, supervised}, s.newWorker(supervised.Name, out), out)
 			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()
@@ -327,17 +327,17 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 
 // onInterfaceChange records that an interface has gone away, or is being captured again. Its workers keep running with
 // their flow state.
-func (s *Sensor) onInterfaceChange(w *supervisedSource, cause error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.err = cause
+func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
+	src.mu.Lock()
+	defer src.mu.Unlock()
+	src.err = cause
 	if cause != nil {
-		w.state = "waiting"
-		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", w.Name, "error", cause)
+		src.state = "waiting"
+		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", src.Name, "error", cause)
 		return
 	}
-	w.state = "running"
-	s.cfg.Logger.Info("the interface is captured again", "source", w.Name)
+	src.state = "running"
+	s.cfg.Logger.Info("the interface is captured again", "source", src.Name)
 }
 
 // pump feeds frames from src to w until the source or ctx ends, and then ends all flows.
@@ -369,29 +369,29 @@ func (s *Sensor) Counts() (raised, emitted uint64) {
 // Sources returns the status of the configured sources.
 func (s *Sensor) Sources() []api.CaptureStatus {
 	list := []api.CaptureStatus{}
-	for _, w := range s.currentSources() {
-		w.mu.Lock()
-		c := w.before
-		for _, r := range w.runs {
+	for _, src := range s.currentSources() {
+		src.mu.Lock()
+		c := src.before
+		for _, r := range src.runs {
 			c = addCounters(c, r.Counters())
 		}
 		st := api.CaptureStatus{
-			Name:    w.Name,
+			Name:    src.Name,
 			Kind:    "pcap",
-			State:   w.state,
+			State:   src.state,
 			Packets: c.Frames,
 			Bytes:   c.Bytes,
 			Dropped: c.KernelDrops,
 			Outages: c.Outages,
 		}
-		if w.Interface != "" {
+		if src.Interface != "" {
 			st.Kind = "interface"
-			st.Interface = w.Interface
+			st.Interface = src.Interface
 		}
-		if w.err != nil {
-			st.Error = w.err.Error()
+		if src.err != nil {
+			st.Error = src.err.Error()
 		}
-		w.mu.Unlock()
+		src.mu.Unlock()
 		list = append(list, st)
 	}
 	return list

@@ -31,14 +31,14 @@ type worker struct {
 // newWorker creates a worker for the named source or replay. retire ends it.
 func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	w := &worker{tap: s.sample.NewTap()}
-	var list []pipeline.Inspector
+	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
-		list = append(list, w.rec) // first, so that a frame is assigned to its flow before an alert requests it
+		inspectors = append(inspectors, w.rec) // first, so that a frame is assigned to its flow before an alert requests it
 	}
-	g := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
-	g.detector = s.cfg.Inspector(g.onAlert)
-	w.annotator = g
+	an := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
+	an.detector = s.cfg.Inspector(an.onAlert)
+	w.annotator = an
 	cfg := s.cfg.Pipeline
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
@@ -50,7 +50,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		w.observer.replayed = out.replayed != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
-	w.source, w.pipe = name, pipeline.New(cfg, append(list, g), sink)
+	w.source, w.pipe = name, pipeline.New(cfg, append(inspectors, an), sink)
 	s.workersMu.Lock()
 	s.workers[w] = true
 	s.workersMu.Unlock()
@@ -224,24 +224,24 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	extra := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
+	metadata := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
 	for k, v := range a.Metadata {
-		extra[k] = v
+		metadata[k] = v
 	}
 	if !an.zones.Empty() {
 		vlan, vni := an.tags()
-		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(extra)
+		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(metadata)
 	}
-	a.Metadata = extra
+	a.Metadata = metadata
 	if an.rec == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	x := &pendingEvidence{rec: an.rec, out: an.out, flowID: a.FlowID}
-	if x.flowID == 0 && an.flow != nil { // a delayed alert may be raised during another flow's packet
-		x.flowID = an.flow.ID
+	pending := &pendingEvidence{rec: an.rec, sink: an.out, flowID: a.FlowID}
+	if pending.flowID == 0 && an.flow != nil { // a delayed alert may be raised during another flow's packet
+		pending.flowID = an.flow.ID
 	}
-	an.forwardOrHold(raisedAlert{a, x})
+	an.forwardOrHold(raisedAlert{a, pending})
 }
 
 // tags returns the innermost VLAN and the VNI of the flow or packet under inspection.
