@@ -22,7 +22,7 @@ const (
 	groupRecordsMax = 1024
 )
 
-// alertSink receives the alerts of one source or replay, aggregates repeats, and passes them to the intake.
+// alertSink receives the alerts of one source or replay, aggregates (folds) repeats, and passes them to the intake.
 type alertSink struct {
 	site   identity.Site
 	node   string
@@ -48,7 +48,8 @@ type alertSink struct {
 	timer *time.Timer // runs while records are grouped
 }
 
-// totals count over all sources and replays since the start.
+// totals counts over all sources and replays since the start: the alerts raised, the records emitted after aggregation,
+// and the alerts that bypassed aggregation for lack of capacity.
 type totals struct{ raised, emitted, unfolded atomic.Uint64 }
 
 func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
@@ -131,7 +132,7 @@ func (s *alertSink) emit(a *alert.Alert) {
 		return
 	}
 	if s.replayed != "" {
-		r.At = now.UnixNano() // see api.Alert.When
+		r.At = now.UnixNano() // a replayed alert is filed under the time of its detection; see api.Alert.When
 	}
 	s.emitted.Add(1)
 	s.total.emitted.Add(1)

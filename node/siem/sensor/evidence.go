@@ -18,7 +18,7 @@ type pendingEvidence struct {
 	rec    *evidence.Recorder
 	sink   *alertSink
 	flowID uint64
-	draft  *evidence.Draft // for an alert that waits for a response, by when the ring buffer may have lost its packets
+	draft  *evidence.Draft // set for an alert that waits for a response, because the ring buffer may lose its packets meanwhile
 }
 
 // attach stores the packets and names their file in the alert's metadata. A repeat reuses the previous alert's file,
@@ -81,7 +81,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 	}
 	fields.Time = cmp.Or(a.Time, fields.Detected)
 	if s.replayed != "" {
-		fields.Time = fields.Detected // see api.Alert.When
+		fields.Time = fields.Detected // a replayed alert is filed under the time of its detection; see api.Alert.When
 	}
 	return fields
 }
@@ -90,6 +90,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 func ruleHash(a *alert.Alert) uint64 {
 	h := fnv.New64a()
 	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // writing to a hash never fails
+	// The low bit is set so that the hash is never 0.
 	return h.Sum64() | 1
 }
 

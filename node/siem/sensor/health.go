@@ -115,13 +115,16 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 		out[src.Name] = entry.Health
 		current[src.Name] = entry
 	}
+	// This drops the entries of replays and removed sources.
 	tracker.sources = current
-	if due { // drops replays and removed sources
+	if due { // only a periodic sample restarts the interval
 		tracker.sampled = now
 	}
 	return out
 }
 
+// update records a source's packet counts and fault totals, and computes the recent faults as the difference from the
+// oldest sample. If sample is true, total is also kept as a sample.
 func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, sample bool) {
 	if packets != h.packets {
 		h.packets, h.LastPacket = packets, now

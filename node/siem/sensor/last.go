@@ -25,6 +25,7 @@ type lastPackets struct {
 	next int
 }
 
+// frameHead is the start of a frame. size is the number of bytes kept in data, and length the frame's original length.
 type frameHead struct {
 	at           time.Time
 	link         packet.LinkType

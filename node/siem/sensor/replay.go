@@ -34,7 +34,7 @@ type replay struct {
 	job *ingest.Job
 
 	mu sync.Mutex
-	// src, work and out are released at the end, because a worker holds memory for flows and evidence
+	// src, work and out are released when the job ends, because a worker holds memory for flows and evidence.
 	src   source.Source
 	work  *worker
 	out   *alertSink
@@ -100,6 +100,8 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	}
 	j.out = newAlertSink(ctx, s, j.job)
 	j.out.grouped = r.Speed <= 0
+	// Unless the request says how to treat the capture's times, its alerts are labelled as replayed and filed under the
+	// current time.
 	if !r.Rebase && !r.OwnTime {
 		j.out.replayed = filepath.Base(r.Path)
 	}
@@ -129,7 +131,7 @@ func checkReadable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	defer j.cancel()
-	// only this goroutine changes them
+	// Only this goroutine changes these fields, so it reads them without the lock.
 	src := &timingSource{Source: j.src}
 	work := j.work
 	out := j.out

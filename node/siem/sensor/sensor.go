@@ -230,6 +230,7 @@ type supervisedSource struct {
 	out    *alertSink
 }
 
+// set changes the source's state and its current runs, and keeps the counters of the previous runs.
 func (s *supervisedSource) set(state string, err error, out *alertSink, runs []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -352,6 +353,7 @@ func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *al
 	}()
 	err = src.Run(ctx, func(f *source.Frame) error {
 		w.frame(f)
+		// An empty frame carries no packet and only advances the time.
 		if len(f.Data) == 0 && f.OrigLen == 0 {
 			out.advance(f.Time)
 		}

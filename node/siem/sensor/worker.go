@@ -87,6 +87,7 @@ func (s *Sensor) retire(w *worker) {
 		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
 		st := w.pipe.Stats().Shed
+		// Keep only the cumulative counters. The level and the memory in use no longer apply.
 		st.Level = 0
 		st.Budget.Most = 0
 		st.Budget.Held = [budget.Uses]int64{}
