@@ -86,13 +86,13 @@ type Governor struct {
 	mu     sync.Mutex
 	status Status
 
-	last        Reading
-	lastAt      time.Time
-	above       int
-	below       int
-	sinceFree   int
-	softLimited bool
-	alarmed     time.Time
+	last             Reading
+	lastAt           time.Time
+	samplesAbove     int
+	samplesBelow     int
+	samplesSinceFree int
+	softLimited      bool
+	lastAlarm        time.Time
 }
 
 // New returns a Governor; nothing runs before Run. The bucket works at once.
@@ -110,7 +110,7 @@ func New(cfg Config) *Governor {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Governor{cfg: cfg, bucket: NewBucket(cfg.Limits.Rate(), cfg.Clock), sinceFree: freeEverySamples}
+	return &Governor{cfg: cfg, bucket: NewBucket(cfg.Limits.Rate(), cfg.Clock), samplesSinceFree: freeEverySamples}
 }
 
 // Level returns the current load level, 0 to LevelMax. It costs one atomic load.
@@ -189,28 +189,28 @@ func (g *Governor) adjustLevel(cpu, memory float64) {
 	l := g.cfg.Limits
 	over := l.CPU > 0 && cpu > l.CPU || l.Memory > 0 && memory > l.Memory
 	under := (l.CPU == 0 || cpu < l.CPU*fallShare) && (l.Memory == 0 || memory <= l.Memory)
-	g.sinceFree++
-	if l.Memory > 0 && memory > l.Memory && g.sinceFree >= freeEverySamples {
-		g.sinceFree = 0
+	g.samplesSinceFree++
+	if l.Memory > 0 && memory > l.Memory && g.samplesSinceFree >= freeEverySamples {
+		g.samplesSinceFree = 0
 		g.cfg.FreeMemory()
 	}
 	switch {
 	case over:
-		g.below = 0
-		g.above++
-		if g.above >= riseAfterSamples && g.Level() < LevelMax {
-			g.above = 0
+		g.samplesBelow = 0
+		g.samplesAbove++
+		if g.samplesAbove >= riseAfterSamples && g.Level() < LevelMax {
+			g.samplesAbove = 0
 			g.setLevel(g.Level()+1, cpu, memory)
 		}
 	case under:
-		g.above = 0
-		g.below++
-		if g.below >= fallAfterSamples && g.Level() > 0 {
-			g.below = 0
+		g.samplesAbove = 0
+		g.samplesBelow++
+		if g.samplesBelow >= fallAfterSamples && g.Level() > 0 {
+			g.samplesBelow = 0
 			g.setLevel(g.Level()-1, cpu, memory)
 		}
 	default:
-		g.above, g.below = 0, 0
+		g.samplesAbove, g.samplesBelow = 0, 0
 	}
 }
 
@@ -226,8 +226,8 @@ func (g *Governor) setLevel(level int, cpu, memory float64) {
 	g.mu.Unlock()
 	g.cfg.Logger.Warn("the load level of packet inspection has changed", "level", level, "before", before,
 		"cpu", fmt.Sprintf("%.1f%%", cpu), "memory", fmt.Sprintf("%.1f%%", memory))
-	if before == 0 && g.cfg.Alarm != nil && g.lastAt.Sub(g.alarmed) >= time.Hour {
-		g.alarmed = g.lastAt
+	if before == 0 && g.cfg.Alarm != nil && g.lastAt.Sub(g.lastAlarm) >= time.Hour {
+		g.lastAlarm = g.lastAt
 		g.cfg.Alarm(g.Status())
 	}
 }
