@@ -45,13 +45,13 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 }
 
 // writeEvidence downloads the evidence that args name to a file. It adds extension to a name that has none.
-func writeEvidence(ctx context.Context, e command.Env, args []string, want, extension string) error {
+func writeEvidence(ctx context.Context, e command.Env, args []string, argDescription, extension string) error {
 	f := command.NewFlags(e).ForNode()
 	var r EvidenceRequest
 	f.StringVar(&r.Why, "why", "", "the reason, for the audit")
 	f.Alias("reason", "why")
 	to := f.String("out", "", "file to write")
-	if err := f.ParseArgs(args, 1, 1, want); err != nil {
+	if err := f.ParseArgs(args, 1, 1, argDescription); err != nil {
 		return err
 	}
 	r.Name = f.Args[0]

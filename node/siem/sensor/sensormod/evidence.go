@@ -118,14 +118,14 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 // explainMissingPackets infers from the alert why its packets are missing. a is nil if the ledger has no alert with
 // that ID.
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
-	switch named := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
-	case a != nil && a.Proto == "" && !named:
+	switch hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
+	case a != nil && a.Proto == "" && !hasEvidenceName:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
 			"alert %s was not raised on a packet, so it has none", id)
-	case named && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
+	case hasEvidenceName && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
 			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
-	case named:
+	case hasEvidenceName:
 		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
 		// that counts the repeats.
 		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo

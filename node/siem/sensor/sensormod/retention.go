@@ -28,24 +28,24 @@ const (
 const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"
 
 func (m *Module) openEvidence() (err error) {
-	e := m.Config.Evidence
-	e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir))
-	if e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // on error, NewStore reports the cause
-		if size, err := durable.VolumeSize(e.Dir); err == nil {
-			e.Bytes = defaultEvidenceBytes(size)
+	cfg := m.Config.Evidence
+	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(m.Config.Data, EvidenceDir))
+	if cfg.Bytes == 0 && os.MkdirAll(cfg.Dir, 0o700) == nil { // on error, NewStore reports the cause
+		if size, err := durable.VolumeSize(cfg.Dir); err == nil {
+			cfg.Bytes = defaultEvidenceBytes(size)
 		}
 	}
 	m.Evidence, err = evidence.NewStore(evidence.StoreConfig{
 		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
-		Dir:      e.Dir,
-		FilesMax: e.Files,
-		BytesMax: e.Bytes,
+		Dir:      cfg.Dir,
+		FilesMax: cfg.Files,
+		BytesMax: cfg.Bytes,
 		Hooks:    &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
 		Limits: evidence.Limits{
-			RingBytes: int(e.RingBytes),
-			Before:    e.Before,
-			After:     e.After,
-			Bytes:     int(e.CutBytes),
+			RingBytes: int(cfg.RingBytes),
+			Before:    cfg.Before,
+			After:     cfg.After,
+			Bytes:     int(cfg.CutBytes),
 		},
 	})
 	return err

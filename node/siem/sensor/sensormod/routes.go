@@ -66,11 +66,11 @@ func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
 // ReplayRoutes declares the routes that replay captures.
 func ReplayRoutes(
 	s *api.Router,
-	replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
+	replayUploaded func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
 	replays ReplayService,
 ) {
 	const tag = "replays"
-	uploadRoutes(s, replay)
+	uploadRoutes(s, replayUploaded)
 	api.Handle(s, tag, api.Operation{
 		Method:      "POST",
 		Path:        api.RouteReplays,
@@ -102,7 +102,7 @@ func ReplayRoutes(
 	}, func(ctx context.Context, _ *api.NoInput) ([]api.Replay, error) {
 		return replays.Replays(ctx)
 	})
-	type one struct {
+	type replayParams struct {
 		ID   string `path:"id"`
 		Wait bool   `query:"wait" doc:"answer when the job has ended"`
 	}
@@ -113,7 +113,7 @@ func ReplayRoutes(
 		Need:        user.RightSystem,
 		LongRunning: true,
 		Summary:     "One replay job",
-	}, func(ctx context.Context, in *one) (api.Replay, error) {
+	}, func(ctx context.Context, in *replayParams) (api.Replay, error) {
 		if in.Wait {
 			return replays.Wait(ctx, in.ID)
 		}

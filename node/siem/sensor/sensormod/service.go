@@ -86,7 +86,7 @@ func (m *Module) openSensor() error {
 		Logger:     log,
 		Pipeline: pipeline.Config{
 			IgnoreChecksums: !m.Config.ChecksumValidation,
-			Repairs:         repairs(m.Config.Mirror),
+			Repairs:         mirrorRepairs(m.Config.Mirror),
 			Files:           files,
 			Budget:          m.trafficMemory(),
 			Flow:            flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
@@ -94,9 +94,9 @@ func (m *Module) openSensor() error {
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		NewEvaluator: func(emit func(*alert.Alert)) sensor.Evaluator {
-			j := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
-			j.Cover = m.masking.MaskAlert
-			return j
+			evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
+			evaluator.Cover = m.masking.MaskAlert
+			return evaluator
 		},
 		Hints:         m.Hooks.Hints,
 		OpenFile:      openFile,
@@ -128,7 +128,7 @@ func (m *Module) trafficMemory() *budget.Budget {
 	return budget.New(budget.Size(m.Config.Limits.TrafficBytes, machine.Memory))
 }
 
-func repairs(m config.Mirror) pipeline.Repairs {
+func mirrorRepairs(m config.Mirror) pipeline.Repairs {
 	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
 	r.SynAckFirst = m.SynAckFirst
 	r.OneSided = m.AsyncOneside
@@ -171,16 +171,16 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	if c.Store == "" {
 		return out, nil, nil
 	}
-	keep := file.StoreConfig{
+	storeConfig := file.StoreConfig{
 		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
 		Dir:      c.Store,
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
 	if c.Judge && m.Hooks.ScanFiles != nil {
-		m.Hooks.ScanFiles(out, &keep)
+		m.Hooks.ScanFiles(out, &storeConfig)
 	}
-	store, err := file.OpenStore(keep)
+	store, err := file.OpenStore(storeConfig)
 	if err != nil {
 		return nil, nil, fmt.Errorf("files.store: %w", err)
 	}
