@@ -68,6 +68,7 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, argDescrip
 	if *to == "" {
 		*to = r.Name
 		if extension == "" {
+			// An extracted file gets an extension that no program opens by default.
 			*to += ".kept"
 		}
 	}
@@ -145,6 +146,7 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, 1, "one capture file"); err != nil {
 		return err
 	}
+	// The negated comparison also rejects NaN.
 	if *repeat < 1 || !(*speed >= 0) {
 		return command.Usagef("--repeat wants at least 1 and --speed at least 0")
 	}

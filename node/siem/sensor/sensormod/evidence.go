@@ -52,6 +52,7 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	if !errors.Is(err, fs.ErrNotExist) {
 		return found, name, err
 	}
+	// There is no file of that name. Treat the name as an alert's ID, and try the file that the alert refers to.
 	id, _, _ := strings.Cut(name, ".")
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}

@@ -56,6 +56,8 @@ func defaultEvidenceBytes(volume uint64) int64 {
 	return int64(min(max(volume/20, 1<<30), volume/10, 4<<30))
 }
 
+// decisions returns the closed alert groups and the groups that belong to incidents. The store uses them to decide
+// which evidence to delete first.
 func (m *Module) decisions() (d evidence.Decisions, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), decisionsTimeout)
 	defer cancel()

@@ -128,6 +128,7 @@ func (m *Module) trafficMemory() *budget.Budget {
 	return budget.New(budget.Size(m.Config.Limits.TrafficBytes, machine.Memory))
 }
 
+// mirrorRepairs converts the mirror settings to the pipeline's workarounds for the defects of mirrored traffic.
 func mirrorRepairs(m config.Mirror) pipeline.Repairs {
 	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
 	r.SynAckFirst = m.SynAckFirst
@@ -177,6 +178,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
+	// Judge enables the scanning of extracted files.
 	if c.Judge && m.Hooks.ScanFiles != nil {
 		m.Hooks.ScanFiles(out, &storeConfig)
 	}
@@ -218,6 +220,7 @@ func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]sou
 	}
 }
 
+// openFile opens a capture file. With rebase, the packets' timestamps are shifted to the present.
 func openFile(c sensor.Source, rebase bool) (source.Source, error) {
 	if err := source.CheckPcapFile(c.Path); err != nil {
 		return nil, err
