@@ -59,9 +59,9 @@ func (m *Manager) Attach(hooks Hooks) error {
 		return err
 	}
 	next := m.buildState(previous.file, previous.stored)
-	none := *next
-	none.sources, none.inputs = nil, nil
-	m.current.Store(&none)
+	empty := *next
+	empty.sources, empty.inputs = nil, nil
+	m.current.Store(&empty)
 	m.apply(context.Background(), next, "")
 	for _, it := range slices.Concat(next.sources, next.inputs) {
 		if it.disabledErr != nil {

@@ -152,8 +152,8 @@ func (s *state) homeNet() string {
 }
 
 func (s *state) homeNetworks() api.HomeNetworks {
-	text, variable := s.file.Vars["HOME_NET"]
-	if !variable {
+	text, setAsVariable := s.file.Vars["HOME_NET"]
+	if !setAsVariable {
 		text = s.file.HomeNet
 	}
 	out := api.HomeNetworks{Networks: []string{text}, Origin: api.OriginDefault}
@@ -161,7 +161,7 @@ func (s *state) homeNetworks() api.HomeNetworks {
 		out.Networks = strings.Split(inner, ",")
 	}
 	switch {
-	case variable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet:
+	case setAsVariable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet:
 		out.Origin = api.OriginFile
 	case len(s.stored.HomeNetworks) > 0:
 		out.Networks = s.stored.HomeNetworks
