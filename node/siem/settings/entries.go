@@ -68,6 +68,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 		if err := checkConflict(others, inputItem(api.OriginAPI, in)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
+		// Operator is true for the node's local operator, and false for a change made over the network.
 		if !c.Operator {
 			if err := checkRemoteInput(current, c, in); err != nil {
 				return "", err

@@ -59,6 +59,7 @@ func (m *Manager) Attach(hooks Hooks) error {
 		return err
 	}
 	next := m.buildState(previous.file, previous.stored)
+	// Start from a state without sources and inputs, so that apply adds all of them.
 	empty := *next
 	empty.sources, empty.inputs = nil, nil
 	m.current.Store(&empty)
@@ -111,6 +112,7 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 	after := next.running()
 	for _, it := range before {
 		switch {
+		// The item is unchanged and keeps running.
 		case slices.ContainsFunc(after, it.same):
 		case it.isSource():
 			m.hooks.RemoveSource(it.source)

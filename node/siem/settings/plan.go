@@ -103,6 +103,8 @@ func (m *Manager) buildState(file *config.Config, s stored) *state {
 	return out
 }
 
+// storedInput builds the item for an input that was set through the API. The item is disabled if it is invalid or
+// conflicts with one in before.
 func (m *Manager) storedInput(file *config.Config, e entry, before []item) item {
 	in, err := config.ParseInput(e.Settings, m.dir)
 	if err != nil {
@@ -151,6 +153,7 @@ func (s *state) homeNet() string {
 	return s.file.HomeNet
 }
 
+// homeNetworks returns the home networks and their origin. The configuration file takes precedence over the API.
 func (s *state) homeNetworks() api.HomeNetworks {
 	text, setAsVariable := s.file.Vars["HOME_NET"]
 	if !setAsVariable {
