@@ -93,11 +93,11 @@ func (s *Service) Report() (AvailabilityReport, error) {
 }
 
 func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
-	percent := func(down, of int64) float64 {
-		if of == 0 {
+	percent := func(down, total int64) float64 {
+		if total == 0 {
 			return 100
 		}
-		return math.Floor(float64(of-down)*1e5/float64(of)) / 1e3
+		return math.Floor(float64(total-down)*1e5/float64(total)) / 1e3
 	}
 	p.Percent = percent(p.Planned+p.Unplanned, p.Observed)
 	p.WithoutPlanned = percent(p.Unplanned, p.Observed-p.Planned)
