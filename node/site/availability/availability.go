@@ -145,6 +145,7 @@ func (s *Service) save(up span) {
 		key := month.Format(monthLayout) + "/" + s.cfg.Node
 		stored, _, err := s.uptime.Get(s.cfg.Site, key)
 		list := union(append(slices.Clone(stored), part))
+		// Drop the shortest span other than the first and the last.
 		if len(list) > spansMax {
 			i := slices.Index(list,
 				slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
@@ -220,6 +221,7 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 		return w, err
 	}
 	w.Head = docstore.Head{ID: docstore.NewID()}
+	// The same commit removes a few windows that are too old to appear in any report.
 	changes := []docstore.Change{s.windows.Put(&w)}
 	for _, old := range all {
 		if old.To.Before(monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {

@@ -14,10 +14,12 @@ const outagesMax = 100
 
 // AvailabilityPeriod is the availability in a month, or in several.
 type AvailabilityPeriod struct {
-	Month          string  `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
-	Observed       int64   `json:"observed_seconds" doc:"from the first record on, and up to now"`
-	Planned        int64   `json:"planned_seconds" doc:"downtime inside maintenance windows"`
-	Unplanned      int64   `json:"unplanned_seconds"`
+	Month string `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
+	// Observed is the part of the period that lies between the first record and now.
+	Observed  int64 `json:"observed_seconds" doc:"from the first record on, and up to now"`
+	Planned   int64 `json:"planned_seconds" doc:"downtime inside maintenance windows"`
+	Unplanned int64 `json:"unplanned_seconds"`
+	// Percent counts both planned and unplanned downtime, and is rounded down to three decimals.
 	Percent        float64 `json:"percent" doc:"all downtime counts; rounded down"`
 	WithoutPlanned float64 `json:"percent_without_planned"`
 	Met            bool    `json:"met" doc:"percent reaches the target"`
