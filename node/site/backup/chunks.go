@@ -38,7 +38,7 @@ func (c chunkStore) path(name string) string {
 }
 
 // put stores a chunk, unless an intact copy already exists.
-func (c chunkStore) put(plain []byte) (name string, fresh bool, err error) {
+func (c chunkStore) put(plain []byte) (name string, isNew bool, err error) {
 	ciphertext := c.sealer.SealDeterministic([]byte(chunkMagic), s2.Encode(nil, plain))
 	sum := gmcrypto.SM3(ciphertext)
 	name = hex.EncodeToString(sum[:])

@@ -24,19 +24,19 @@ type Contents struct {
 
 // Writer adds items to a backup.
 type Writer struct {
-	ctx      context.Context
-	contents Contents
-	fresh    int
+	ctx       context.Context
+	contents  Contents
+	newChunks int
 }
 
 // Add stores the output of write as an item with the given name. An item that fails is omitted.
 func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	names := []string{}
 	c := &chunker{emit: func(plain []byte) error {
-		chunk, fresh, err := w.contents.store.put(plain)
+		chunk, isNew, err := w.contents.store.put(plain)
 		names = append(names, chunk)
-		if fresh {
-			w.fresh++
+		if isNew {
+			w.newChunks++
 		}
 		return errors.Join(err, w.ctx.Err())
 	}}
@@ -53,7 +53,7 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 
 // writeContents stores the site's data outside the ledger, and records it in the manifest. It returns all chunks of
 // that data, and how many of the items' chunks were new.
-func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names []string, fresh int, err error) {
+func (s *Site) writeContents(ctx context.Context, dir string, manifest *Manifest) (names []string, newChunks int, err error) {
 	if s.Contents == nil {
 		return nil, 0, nil
 	}
@@ -77,14 +77,14 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20,
 			listBytesMax>>20)
 	}
-	note.Contents, _, err = w.contents.store.put(list)
+	manifest.Contents, _, err = w.contents.store.put(list)
 	if err != nil {
 		return nil, 0, err
 	}
 	for _, item := range w.contents.Items {
 		names = append(names, item...)
 	}
-	return append(names, note.Contents), w.fresh, nil
+	return append(names, manifest.Contents), w.newChunks, nil
 }
 
 // OpenContents reads the list of contents of a backup that Verify has checked. It returns nil for a backup of release
@@ -154,8 +154,8 @@ func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 	return err
 }
 
-func addReferencedChunks(referenced map[string]bool, note string, sealer *gmcrypto.Sealer) (readable bool) {
-	c, err := readManifest(note)
+func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer *gmcrypto.Sealer) (readable bool) {
+	c, err := readManifest(manifestPath)
 	if err != nil {
 		return false
 	}

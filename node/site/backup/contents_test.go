@@ -22,8 +22,8 @@ func TestContentsAreIncrementalAndDamageIsNamed(t *testing.T) {
 	body = slices.Insert(body, 1<<20, []byte("shifts all that follows")...)
 	second, err := Take(t.Context(), site, to)
 	check(t, err)
-	if first.fresh < 6 || second.fresh < 1 || second.fresh > 2 {
-		t.Errorf("%d chunks, then %d new ones", first.fresh, second.fresh)
+	if first.newChunks < 6 || second.newChunks < 1 || second.newChunks > 2 {
+		t.Errorf("%d chunks, then %d new ones", first.newChunks, second.newChunks)
 	}
 	c, err := Open(to)
 	check(t, err)
@@ -38,7 +38,7 @@ func TestContentsAreIncrementalAndDamageIsNamed(t *testing.T) {
 	if _, err := io.ReadAll(contents.Open("item")); err == nil || !strings.Contains(err.Error(), "is damaged") {
 		t.Errorf("a damaged chunk: %v", err)
 	}
-	if third, err := Take(t.Context(), site, to); err != nil || third.fresh != 1 {
+	if third, err := Take(t.Context(), site, to); err != nil || third.newChunks != 1 {
 		t.Errorf("the next backup does not replace it: %+v, %v", third, err)
 	}
 }

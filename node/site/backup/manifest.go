@@ -33,8 +33,8 @@ const (
 	manifestLabel gmcrypto.Label = "fengsui backup v1"
 )
 
-// Note is the manifest of a backup.
-type Note struct {
+// Manifest is the manifest of a backup.
+type Manifest struct {
 	Format   int                `json:"format"`
 	Data     int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
 	At       time.Time          `json:"at"`
@@ -51,7 +51,7 @@ type Note struct {
 
 // Copy is one backup in a directory.
 type Copy struct {
-	Note
+	Manifest
 	dir       string
 	raw       []byte
 	signature []byte
@@ -132,7 +132,7 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 		return nil, &format.NewerError{What: "the backup", Found: declared.Format, MaxSupported: manifestFormat}
 	}
 	c := &Copy{dir: dir, raw: raw}
-	if err := json.Unmarshal(raw, &c.Note); err != nil {
+	if err := json.Unmarshal(raw, &c.Manifest); err != nil {
 		return nil, fmt.Errorf("its manifest: %w", err)
 	}
 	if c.Format != manifestFormat {
@@ -155,15 +155,15 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 // Verify opens the backup with the recovery key, and checks that the manifest and the state are as the site wrote them.
 // It returns the sealer that decrypts the site's records.
 func (c *Copy) Verify(key *gmcrypto.PrivateKey) (*gmcrypto.Sealer, error) {
-	site, sealer, err := c.Keys.Open(key)
+	siteKey, sealer, err := c.Keys.Open(key)
 	if err != nil {
 		return nil, err
 	}
-	return sealer, c.verify(site)
+	return sealer, c.verify(siteKey)
 }
 
-func (c *Copy) verify(site *gmcrypto.PublicKey) error {
-	if err := site.Verify(manifestLabel, c.raw, c.signature); err != nil {
+func (c *Copy) verify(siteKey *gmcrypto.PublicKey) error {
+	if err := siteKey.Verify(manifestLabel, c.raw, c.signature); err != nil {
 		return fmt.Errorf("the manifest of this backup was changed after %s had signed it: %w", c.Keys.Site, err)
 	}
 	f, err := os.Open(filepath.Join(c.dir, c.State))

@@ -29,9 +29,9 @@ func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
 }
 
 // lastBackupName returns the latest name in a node's backup history.
-func lastBackupName(made []api.Backup) string {
+func lastBackupName(history []api.Backup) string {
 	var last string
-	for _, b := range made {
+	for _, b := range history {
 		last = max(last, filepath.Base(b.Note))
 	}
 	return last

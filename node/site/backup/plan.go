@@ -92,14 +92,14 @@ func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []s
 		return api.Backup{}, nil, err
 	}
 	return api.Backup{
-		Note:             t.Note,
+		Note:             t.ManifestPath,
 		At:               t.At,
 		Index:            t.Index,
 		StateBytes:       t.State,
 		Segments:         t.Segments,
 		Copied:           t.Copied,
 		Key:              key,
-		UnverifiedReason: t.Untried,
+		UnverifiedReason: t.UnverifiedReason,
 	}, t.chunks, nil
 }
 
@@ -111,22 +111,22 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	site := m.Site
 	site.Pieces = nil
 	site.previous = lastBackupName(History(m.Data))
-	made, names, err := m.take(ctx, site, dir)
+	made, chunks, err := m.take(ctx, site, dir)
 	if err != nil {
 		return made, err
 	}
-	named, err := site.ListSegments()
+	segments, err := site.ListSegments()
 	if err != nil {
 		return made, err
 	}
 	paths := []string{stateFileOf(made.Note)}
-	for _, d := range named {
+	for _, d := range segments {
 		if err := m.Ensure(ctx, d); err != nil {
 			return made, err
 		}
 		paths = append(paths, segmentPath(m.Archive, d.String()))
 	}
-	for _, name := range names {
+	for _, name := range chunks {
 		paths = append(paths, chunkStore{dir: dir}.path(name))
 	}
 	conn, err := m.Open(ctx)
@@ -141,15 +141,15 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 
 // isDue reports whether a scheduled backup is due. After a change of keys, one is due at once, because the tree would
 // refuse a site restored from the previous backup.
-func isDue(every time.Duration, made []api.Backup, keyAtStart, key string, running time.Duration) bool {
-	i := slices.IndexFunc(made, func(b api.Backup) bool { return b.Planned })
+func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
+	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Planned })
 	switch {
-	case i >= 0 && made[i].Key != key, i < 0 && keyAtStart != key:
+	case i >= 0 && history[i].Key != key, i < 0 && keyAtStart != key:
 		return true
-	case running < min(startupDelay, every):
+	case uptime < min(startupDelay, every):
 		return false
 	}
-	return i < 0 || time.Since(made[i].At).Abs() >= every
+	return i < 0 || time.Since(history[i].At).Abs() >= every
 }
 
 // Run follows the plan until ctx ends.

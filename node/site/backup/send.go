@@ -28,9 +28,9 @@ type (
 		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 stores a chunk as a segment
 	}
 	answer struct {
-		Have    int64  `json:"have,omitempty"`
-		Kept    string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
-		Refusal string `json:"refusal,omitempty"`
+		Have     int64  `json:"have,omitempty"`
+		Location string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
+		Refusal  string `json:"refusal,omitempty"`
 	}
 )
 
@@ -109,8 +109,8 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 		return "", false, err
 	}
 	a, err := s.readAnswer()
-	if err != nil || a.Kept != "" {
-		return a.Kept, false, err
+	if err != nil || a.Location != "" {
+		return a.Location, false, err
 	}
 	sum := gmcrypto.NewSM3()
 	if _, err := io.CopyN(sum, f, a.Have); err != nil {
@@ -123,5 +123,5 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 		return "", false, err
 	}
 	a, err = s.readAnswer()
-	return a.Kept, true, err
+	return a.Location, true, err
 }

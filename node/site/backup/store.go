@@ -36,7 +36,9 @@ var (
 // segmentPath returns a segment's path in the layout of federation/archive.
 func segmentPath(dir, name string) string { return filepath.Join(dir, name[:2], name) }
 
-func stateFileOf(note string) string { return strings.TrimSuffix(note, manifestSuffix) + stateSuffix }
+func stateFileOf(manifest string) string {
+	return strings.TrimSuffix(manifest, manifestSuffix) + stateSuffix
+}
 
 // Store holds the backups of child sites, each in a directory that can be restored as it is. It cannot decrypt them.
 type Store struct {
@@ -120,16 +122,16 @@ func (st *Store) serve(s session, dir string) error {
 			return err
 		}
 		path := filepath.Join(dir, o.Name)
-		segment := segmentName.MatchString(o.Name)
-		if o.Bytes < 0 || !segment && !datedName.MatchString(o.Name) {
+		isSegmentOrChunk := segmentName.MatchString(o.Name)
+		if o.Bytes < 0 || !isSegmentOrChunk && !datedName.MatchString(o.Name) {
 			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
 		}
-		if segment && o.Chunk {
+		if isSegmentOrChunk && o.Chunk {
 			path = chunkStore{dir: dir}.path(o.Name)
-		} else if segment {
+		} else if isSegmentOrChunk {
 			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
 		}
-		if held := segment && touch(path, arrival) == nil; !held {
+		if alreadyStored := isSegmentOrChunk && touch(path, arrival) == nil; !alreadyStored {
 			size := max(o.Bytes, fileBytesMin)
 			if free := st.Quota() - used; size > free {
 				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name,
@@ -146,7 +148,7 @@ func (st *Store) serve(s session, dir string) error {
 				return err
 			}
 		}
-		if err := s.writeMessage(answer{Kept: st.Name + ":" + path}); err != nil || last {
+		if err := s.writeMessage(answer{Location: st.Name + ":" + path}); err != nil || last {
 			return err
 		}
 	}
@@ -199,17 +201,17 @@ func pruneBackups(dir string) (used int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	arrivalTime := func(note string) (at time.Time) {
-		if info, err := os.Stat(filepath.Join(dir, stateFileOf(note))); err == nil {
+	arrivalTime := func(manifest string) (at time.Time) {
+		if info, err := os.Stat(filepath.Join(dir, stateFileOf(manifest))); err == nil {
 			at = info.ModTime()
 		}
 		return at
 	}
 	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
 	kept := map[string]bool{}
-	since := time.Time{}
-	for _, note := range names[:min(len(names), maxBackupsPerChild)] {
-		kept[note], kept[stateFileOf(note)], since = true, true, arrivalTime(note)
+	oldestArrival := time.Time{}
+	for _, manifest := range names[:min(len(names), maxBackupsPerChild)] {
+		kept[manifest], kept[stateFileOf(manifest)], oldestArrival = true, true, arrivalTime(manifest)
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -221,7 +223,7 @@ func pruneBackups(dir string) (used int64, err error) {
 		}
 		name := strings.TrimSuffix(e.Name(), partSuffix)
 		if datedName.MatchString(name) && !kept[e.Name()] ||
-			segmentName.MatchString(name) && info.ModTime().Before(since) {
+			segmentName.MatchString(name) && info.ModTime().Before(oldestArrival) {
 			return durable.Remove(path)
 		}
 		used += max(info.Size(), fileBytesMin)

@@ -42,16 +42,16 @@ type Site struct {
 
 // Taken is the result of a backup.
 type Taken struct {
-	Note     string    `json:"note"` // path of the manifest
-	At       time.Time `json:"at"`
-	Index    uint64    `json:"index"`
-	State    int64     `json:"state_bytes"`
-	Segments int       `json:"segments"`          // total
-	Copied   int       `json:"copied"`            // segments copied by this backup
-	Untried  string    `json:"untried,omitempty"` // why there was no trial restore
+	ManifestPath     string    `json:"note"` // path of the manifest
+	At               time.Time `json:"at"`
+	Index            uint64    `json:"index"`
+	State            int64     `json:"state_bytes"`
+	Segments         int       `json:"segments"`          // total
+	Copied           int       `json:"copied"`            // segments copied by this backup
+	UnverifiedReason string    `json:"untried,omitempty"` // why there was no trial restore
 
-	chunks []string // the chunks of its contents
-	fresh  int      // chunks that were not there before
+	chunks    []string // the chunks of its contents
+	newChunks int      // chunks that were not there before
 }
 
 // Take writes a backup into dir, which it creates if needed. It does not copy again the data that earlier backups have
@@ -77,7 +77,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, err
 	}
-	note := Note{
+	manifest := Manifest{
 		Format:  manifestFormat,
 		Data:    format.Current,
 		At:      at,
@@ -86,34 +86,34 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 		State:   nameTime.Format(nameLayout) + stateSuffix,
 		Keys:    keys,
 	}
-	if err := s.writeState(filepath.Join(dir, note.State), &note); err != nil {
+	if err := s.writeState(filepath.Join(dir, manifest.State), &manifest); err != nil {
 		return nil, fmt.Errorf("copying the state: %w", err)
 	}
-	copied, err := s.copySegments(ctx, dir, &note, nameTime)
+	copied, err := s.copySegments(ctx, dir, &manifest, nameTime)
 	if err != nil {
 		return nil, err
 	}
-	names, fresh, err := s.writeContents(ctx, dir, &note)
+	chunks, newChunks, err := s.writeContents(ctx, dir, &manifest)
 	if err != nil {
-		return nil, errors.Join(err, durable.Remove(filepath.Join(dir, note.State)))
+		return nil, errors.Join(err, durable.Remove(filepath.Join(dir, manifest.State)))
 	}
 	path := filepath.Join(dir, nameTime.Format(nameLayout)+manifestSuffix)
-	if err := s.writeManifest(path, &note); err != nil {
+	if err := s.writeManifest(path, &manifest); err != nil {
 		return nil, err
 	}
 	t := &Taken{
-		Note:     path,
-		At:       at,
-		Index:    note.Index,
-		State:    note.Bytes,
-		Segments: note.Segments,
-		Copied:   copied,
-		chunks:   names,
-		fresh:    fresh,
+		ManifestPath: path,
+		At:           at,
+		Index:        manifest.Index,
+		State:        manifest.Bytes,
+		Segments:     manifest.Segments,
+		Copied:       copied,
+		chunks:       chunks,
+		newChunks:    newChunks,
 	}
 	// keep the backup, which matters all the more when a disk is filling up
-	if err := s.prepareTrial(note.Bytes); err != nil {
-		t.Untried = err.Error()
+	if err := s.prepareTrial(manifest.Bytes); err != nil {
+		t.UnverifiedReason = err.Error()
 	} else if err := s.trialRestore(ctx, path); err != nil { // remove it, so that it does not displace good backups
 		return nil, fmt.Errorf("its trial restore failed: %w",
 			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
@@ -137,21 +137,21 @@ func checkSameSite(dir string, keys *enrol.Recoverable) error {
 	return nil
 }
 
-func (s *Site) writeState(path string, note *Note) error {
+func (s *Site) writeState(path string, manifest *Manifest) error {
 	f, err := os.OpenFile(path+".tmp", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 	h := gmcrypto.NewSM3()
 	count := &byteCounter{}
-	note.Index, err = s.State(io.MultiWriter(f, h, count))
+	manifest.Index, err = s.State(io.MultiWriter(f, h, count))
 	if err == nil {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
 		return errors.Join(err, durable.Remove(path+".tmp"))
 	}
-	note.Bytes, note.Digest = count.n, h.Sum(nil)
+	manifest.Bytes, manifest.Digest = count.n, h.Sum(nil)
 	return durable.Replace(path+".tmp", path)
 }
 
@@ -164,15 +164,15 @@ func (c *byteCounter) Write(p []byte) (int, error) {
 
 // copySegments copies the segments that the state refers to into the directory's archive. The list is read after the
 // state was copied, so it includes every segment that the copied state needs.
-func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTime time.Time) (copied int, err error) {
+func (s *Site) copySegments(ctx context.Context, dir string, manifest *Manifest, nameTime time.Time) (copied int, err error) {
 	if s.ListSegments == nil {
 		return 0, nil
 	}
-	named, err := s.ListSegments()
+	segments, err := s.ListSegments()
 	if err != nil {
 		return 0, err
 	}
-	note.Segments = len(named)
+	manifest.Segments = len(segments)
 	if s.Pieces == nil {
 		return 0, nil
 	}
@@ -184,7 +184,7 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 	if err != nil {
 		return 0, fmt.Errorf("opening the backup's segments: %w", err)
 	}
-	for _, d := range named {
+	for _, d := range segments {
 		if !target.Has(d) {
 			if err := target.Ensure(ctx, d); err != nil {
 				return copied, fmt.Errorf("copying a segment (run the same command again to go on): %w", err)
@@ -198,8 +198,8 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 	return copied, sweepSegments(dir, target)
 }
 
-func (s *Site) writeManifest(path string, note *Note) error {
-	raw, err := json.Marshal(note)
+func (s *Site) writeManifest(path string, manifest *Manifest) error {
+	raw, err := json.Marshal(manifest)
 	if err != nil {
 		return fmt.Errorf("writing the backup's manifest: %w", err)
 	}
@@ -233,8 +233,8 @@ func removeOldBackups(dir string) error {
 		return err
 	}
 	for len(names) > maxRetainedBackups {
-		note := filepath.Join(dir, names[0])
-		if err := errors.Join(durable.Remove(note), durable.Remove(stateFileOf(note))); err != nil {
+		manifestPath := filepath.Join(dir, names[0])
+		if err := errors.Join(durable.Remove(manifestPath), durable.Remove(stateFileOf(manifestPath))); err != nil {
 			return err
 		}
 		names = names[1:]

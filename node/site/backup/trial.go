@@ -30,12 +30,12 @@ func (s *Site) prepareTrial(stateBytes int64) error {
 
 // trialRestore restores a backup's state into a temporary directory, and reads a sample of its segments. It cannot
 // check the secrets, because that needs the recovery key.
-func (s *Site) trialRestore(ctx context.Context, note string) (err error) {
-	c, err := Open(note)
+func (s *Site) trialRestore(ctx context.Context, manifestPath string) (err error) {
+	backup, err := Open(manifestPath)
 	if err != nil {
 		return err
 	}
-	if err := c.verify(s.Credentials.SiteKey().Public()); err != nil {
+	if err := backup.verify(s.Credentials.SiteKey().Public()); err != nil {
 		return err
 	}
 	state, err := fsm.Open(s.Scratch, s.Tables())
@@ -43,35 +43,35 @@ func (s *Site) trialRestore(ctx context.Context, note string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, state.Close(), os.RemoveAll(s.Scratch)) }()
-	snapshot, err := c.OpenState()
+	snapshot, err := backup.OpenState()
 	if err != nil {
 		return err
 	}
 	if err := state.Restore(snapshot); err != nil {
 		return err
 	}
-	if index, _ := state.Applied(); index != c.Index {
-		return fmt.Errorf("the restored state ends at entry %d, its manifest says %d", index, c.Index)
+	if index, _ := state.Applied(); index != backup.Index {
+		return fmt.Errorf("the restored state ends at entry %d, its manifest says %d", index, backup.Index)
 	}
-	if err := s.verifyContents(c); err != nil {
+	if err := s.verifyContents(backup); err != nil {
 		return err
 	}
-	return s.verifySegmentSample(ctx, filepath.Join(c.dir, segmentsDir))
+	return s.verifySegmentSample(ctx, filepath.Join(backup.dir, segmentsDir))
 }
 
 func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
-	copies, err := archive.Open(archive.Config{Dir: dir, Sealer: s.Credentials.Sealer})
+	segments, err := archive.Open(archive.Config{Dir: dir, Sealer: s.Credentials.Sealer})
 	if err != nil {
 		return err
 	}
 	var all []archive.Digest
-	if err := copies.Files(func(f archive.File) error { all = append(all, f.Digest); return nil }); err != nil {
+	if err := segments.Files(func(f archive.File) error { all = append(all, f.Digest); return nil }); err != nil {
 		return err
 	}
 	all = slices.DeleteFunc(all, func(d archive.Digest) bool { return isChunk(segmentPath(dir, d.String())) })
 	for _, i := range rand.Perm(len(all))[:min(len(all), sampleMax)] {
-		if err := copies.Check(ctx, all[i], 0); errors.Is(err, archive.ErrDamaged) {
-			return errors.Join(err, copies.Remove(all[i])) // removed so that the next backup copies it again
+		if err := segments.Check(ctx, all[i], 0); errors.Is(err, archive.ErrDamaged) {
+			return errors.Join(err, segments.Remove(all[i])) // removed so that the next backup copies it again
 		} else if err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 // NewestKeys returns the site's keys from the newest valid manifest in this backup's directory. The tree knows a site
 // by its latest key, which also decrypts all older records. So a state from before a change of keys can rejoin the
 // tree, as long as one later manifest exists.
-func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
+func (c *Copy) NewestKeys(recoveryKey *gmcrypto.PrivateKey) *enrol.Recoverable {
 	newest := c
 	names, _ := listManifests(c.dir) // on error, this backup's own keys are used
 	for _, name := range names {
@@ -90,9 +90,9 @@ func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
 		if err != nil || other.Keys.Site != c.Keys.Site || !other.At.After(newest.At) {
 			continue
 		}
-		site, sealer, err := other.Keys.Open(key)
-		if err == nil && site.Verify(manifestLabel, other.raw, other.signature) == nil &&
-			c.isDecryptableBy(key, sealer) {
+		siteKey, sealer, err := other.Keys.Open(recoveryKey)
+		if err == nil && siteKey.Verify(manifestLabel, other.raw, other.signature) == nil &&
+			c.isDecryptableBy(recoveryKey, sealer) {
 			newest = other
 		}
 	}
@@ -101,8 +101,8 @@ func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
 
 // isDecryptableBy reports whether the sealer from a later manifest can decrypt this backup's data. That distinguishes a
 // manifest of the same site from a forged one, since anyone can encrypt to the recovery key.
-func (c *Copy) isDecryptableBy(key *gmcrypto.PrivateKey, later *gmcrypto.Sealer) bool {
-	_, own, err := c.Keys.Open(key)
+func (c *Copy) isDecryptableBy(recoveryKey *gmcrypto.PrivateKey, later *gmcrypto.Sealer) bool {
+	_, own, err := c.Keys.Open(recoveryKey)
 	if err == nil {
 		_, err = later.Open(nil, own.Seal(nil, c.Digest, nil), nil)
 	}
