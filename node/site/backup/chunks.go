@@ -98,6 +98,8 @@ type chunker struct {
 func (c *chunker) Write(p []byte) (int, error) {
 	from := 0
 	for i, b := range p {
+		// This is a gear hash, whose value for each byte is computed rather than read from a table. A chunk ends where
+		// the top chunkCutBits bits are zero.
 		mixed := (uint64(b) + 1) * 0x9e3779b97f4a7c15
 		c.hash = c.hash<<1 + (mixed^mixed>>29)*0xbf58476d1ce4e5b9
 		if size := len(c.pending) + i + 1 - from; size >= chunkBytesMax ||

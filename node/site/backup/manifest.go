@@ -33,7 +33,7 @@ const (
 	manifestLabel gmcrypto.Label = "fengsui backup v1"
 )
 
-// Manifest is the manifest of a backup.
+// Manifest describes one backup.
 type Manifest struct {
 	Format   int                `json:"format"`
 	Data     int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent

@@ -119,6 +119,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	if err != nil {
 		return made, err
 	}
+	// made.Note is the path of the manifest, which is sent last.
 	paths := []string{stateFileOf(made.Note)}
 	for _, d := range segments {
 		if err := m.Ensure(ctx, d); err != nil {
@@ -139,8 +140,9 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	return made, nil
 }
 
-// isDue reports whether a scheduled backup is due. After a change of keys, one is due at once, because the tree would
-// refuse a site restored from the previous backup.
+// isDue reports whether a scheduled backup is due. After the site's key has changed, one is due at once, because the
+// other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
+// and when this node started.
 func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
 	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Planned })
 	switch {

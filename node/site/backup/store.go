@@ -131,6 +131,7 @@ func (st *Store) serve(s session, dir string) error {
 		} else if isSegmentOrChunk {
 			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
 		}
+		// Touching succeeds only if the file exists, in which case it need not be sent again.
 		if alreadyStored := isSegmentOrChunk && touch(path, arrival) == nil; !alreadyStored {
 			size := max(o.Bytes, fileBytesMin)
 			if free := st.Quota() - used; size > free {

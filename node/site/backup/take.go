@@ -27,7 +27,8 @@ type Site struct {
 	State func(w io.Writer) (index uint64, err error)
 	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
 	ListSegments func() ([]archive.Digest, error)
-	// source of the segments, on this node or another; nil = only count them, and the caller copies them
+	// Pieces is the source of the segments, on this node or another. If it is nil, the segments are only counted, and
+	// the caller copies them.
 	Pieces archive.Source
 	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
 	// there is no such data.
@@ -111,10 +112,11 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 		chunks:       chunks,
 		newChunks:    newChunks,
 	}
-	// keep the backup, which matters all the more when a disk is filling up
+	// If there is no space for a trial restore, keep the backup anyway. It matters all the more when a disk is filling
+	// up.
 	if err := s.prepareTrial(manifest.Bytes); err != nil {
 		t.UnverifiedReason = err.Error()
-	} else if err := s.trialRestore(ctx, path); err != nil { // remove it, so that it does not displace good backups
+	} else if err := s.trialRestore(ctx, path); err != nil { // remove the failed backup, so that it does not displace good ones
 		return nil, fmt.Errorf("its trial restore failed: %w",
 			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}

@@ -20,6 +20,8 @@ import (
 // every night would cost too much.
 const sampleMax = 16
 
+// prepareTrial clears the scratch directory, and checks that its disk has space for a trial restore. It fails if no
+// scratch directory is configured.
 func (s *Site) prepareTrial(stateBytes int64) error {
 	if s.Scratch == "" {
 		return errors.New("there is no directory for it")
@@ -68,6 +70,8 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	if err := segments.Files(func(f archive.File) error { all = append(all, f.Digest); return nil }); err != nil {
 		return err
 	}
+	// Chunks, which hold data outside the ledger, may be stored among the segments. They have another format, and
+	// verifyContents checks them.
 	all = slices.DeleteFunc(all, func(d archive.Digest) bool { return isChunk(segmentPath(dir, d.String())) })
 	for _, i := range rand.Perm(len(all))[:min(len(all), sampleMax)] {
 		if err := segments.Check(ctx, all[i], 0); errors.Is(err, archive.ErrDamaged) {
@@ -79,9 +83,9 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	return nil
 }
 
-// NewestKeys returns the site's keys from the newest valid manifest in this backup's directory. The tree knows a site
-// by its latest key, which also decrypts all older records. So a state from before a change of keys can rejoin the
-// tree, as long as one later manifest exists.
+// NewestKeys returns the site's keys from the newest valid manifest in this backup's directory. A restore needs them if
+// the site changed its key after this backup was made, because the other sites accept only the latest key. That key
+// also decrypts all older records.
 func (c *Copy) NewestKeys(recoveryKey *gmcrypto.PrivateKey) *enrol.Recoverable {
 	newest := c
 	names, _ := listManifests(c.dir) // on error, this backup's own keys are used
