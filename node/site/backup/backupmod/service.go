@@ -22,6 +22,7 @@ import (
 // segments lists the archive segments that the state refers to, newest first.
 func (m *Module) segments() (list []archive.Digest, err error) {
 	runs, err := m.mesh.Runs()
+	// The difference is clamped to -1, 0 or 1, so that it fits an int.
 	slices.SortFunc(runs, func(a, b *journal.Run) int { return int(min(max(b.Newest-a.Newest, -1), 1)) })
 	for _, r := range runs {
 		if r.Sealed && !r.Expired {
@@ -112,6 +113,7 @@ func (m *Module) contents(w *backup.Writer) (any, error) {
 func (m *Module) backupPlan() backup.Plan {
 	c := m.Live.Load().Backup
 	plan := backup.Plan{Every: c.Every, Dir: c.Dir}
+	// Only a site of one node sends its backups to the parent.
 	if c.Parent && len(m.Cluster.Servers()) == 1 {
 		plan.Parent = m.Parent().GetSite()
 	}
