@@ -36,14 +36,14 @@ func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, l
 // existing settings take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
-	given := cfg.Portable()
+	existing := cfg.Portable()
 	before, err := os.ReadFile(path)
 	if err == nil {
-		given = config.Peek(path, config.Overrides{}).Portable() // without the environment
+		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
 	// a default, not a user's choice
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(given.Keys, "capture.external_net") == "any" {
-		given.Keys = slices.DeleteFunc(given.Keys, func(s config.Setting) bool {
+	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(existing.Keys, "capture.external_net") == "any" {
+		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
 		})
 	}
@@ -52,38 +52,38 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 			return nil, err
 		}
 	}
-	taken, err := r.adaptKeys(given)
+	fromBackup, err := r.adaptKeys(existing)
 	if err != nil {
 		return nil, err
 	}
-	lists, err := r.adaptLists(given)
+	lists, err := r.adaptLists(existing)
 	if err != nil {
 		return nil, err
 	}
-	for i, s := range given.Keys {
+	for i, s := range existing.Keys {
 		if s.File {
-			given.Keys[i].Value = r.quotePath(path, s.Text())
+			existing.Keys[i].Value = r.quotePath(path, s.Text())
 		}
 	}
 	var text string
 	for {
 		text = header +
 			config.Portable{
-				Keys:  slices.Concat(given.Keys, taken),
+				Keys:  slices.Concat(existing.Keys, fromBackup),
 				Lists: lists,
-				Zones: cmp.Or(given.Zones, r.Config.Zones),
+				Zones: cmp.Or(existing.Zones, r.Config.Zones),
 			}.YAML()
 		_, err := config.Parse(path, filepath.Dir(path), []byte(text))
 		if err == nil {
 			break
 		}
 		var problems config.Problems
-		if !errors.As(err, &problems) || !r.dropSetting(&taken, lists, problems[0]) {
+		if !errors.As(err, &problems) || !r.dropSetting(&fromBackup, lists, problems[0]) {
 			r.AddMissing("configuration", "nothing was taken over, see %s: %v", originalFile, err)
 			return cfg, nil
 		}
 	}
-	r.Settings += len(taken)
+	r.Settings += len(fromBackup)
 	// a hand-written file, which may have comments
 	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) {
 		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
@@ -126,12 +126,12 @@ func (r *restorer) quotePath(file, path string) string {
 	return strconv.Quote(path)
 }
 
-func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err error) {
+func (r *restorer) adaptKeys(existing config.Portable) (taken []config.Setting, err error) {
 	var certificates []config.Setting
 	complete := true
 	for _, s := range r.Config.Keys {
 		switch {
-		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(given.Keys, s.Key) >= 0:
+		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(existing.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
 				s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
@@ -166,8 +166,8 @@ func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err
 	return taken, nil
 }
 
-func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Setting, error) {
-	lists := given.Lists
+func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.Setting, error) {
+	lists := existing.Lists
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
 		own := lists[name]
 		for _, entry := range r.Config.Lists[name] {
@@ -201,31 +201,31 @@ func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Sett
 
 // adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here.
 func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string, err error) {
-	was := s.Text()
+	oldValue := s.Text()
 	switch {
 	case s.File:
-		path := r.rebase(was)
+		path := r.rebase(oldValue)
 		if !isOutput(s.Key) && !exists(path) {
-			path, err = r.restoreReferencedFile(was, path)
+			path, err = r.restoreReferencedFile(oldValue, path)
 			if path == "" {
-				return was + " is not on this machine, and not in the backup", err
+				return oldValue + " is not on this machine, and not in the backup", err
 			}
-			if path != r.rebase(was) {
-				r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", was, path)})
+			if path != r.rebase(oldValue) {
+				r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, path)})
 			}
 		}
 		s.Value = strconv.Quote(path)
-	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(was):
-		host, port, _ := net.SplitHostPort(was) // isLocal has already parsed it
-		old, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
+	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(oldValue):
+		host, port, _ := net.SplitHostPort(oldValue) // isLocal has already parsed it
+		oldHost, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
 			textOf(r.Config.Keys, "advertise")))
-		now, _, _ := net.SplitHostPort(r.listen)
-		if ip, _ := netip.ParseAddr(now); host != old || !ip.IsValid() || ip.IsUnspecified() {
-			return was + " is no address of this machine", nil
+		newHost, _, _ := net.SplitHostPort(r.listen)
+		if ip, _ := netip.ParseAddr(newHost); host != oldHost || !ip.IsValid() || ip.IsUnspecified() {
+			return oldValue + " is no address of this machine", nil
 		}
-		if now != host { // otherwise the machine has yet to be given the node's address
-			s.Value = strconv.Quote(net.JoinHostPort(now, port))
-			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", was, s.Text())})
+		if newHost != host { // otherwise the machine has yet to be given the node's address
+			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
+			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
 	}
 	return "", nil
@@ -241,14 +241,14 @@ func (r *restorer) rebase(path string) string {
 
 // restoreReferencedFile restores a file or directory that the configuration referred to. It writes to path, or below
 // config.d if path is outside the data directory. It returns the path used, or "" if the backup does not have the file.
-func (r *restorer) restoreReferencedFile(was, path string) (string, error) {
+func (r *restorer) restoreReferencedFile(oldPath, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
-		path = filepath.Join(r.dir, namedDir, filepath.Clean(string(filepath.Separator)+was))
+		path = filepath.Join(r.dir, namedDir, filepath.Clean(string(filepath.Separator)+oldPath))
 	}
 	found := ""
 	for item := range r.contents.Items {
 		name, named := strings.CutPrefix(item, prefixNamed)
-		if within, err := filepath.Rel(was, name); named && err == nil && filepath.IsLocal(within) {
+		if within, err := filepath.Rel(oldPath, name); named && err == nil && filepath.IsLocal(within) {
 			if complete, err := r.restoreItem(item, filepath.Join(path, within)); !complete {
 				return "", err
 			}

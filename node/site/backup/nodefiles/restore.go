@@ -131,8 +131,8 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 		return err
 	}
 	from := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
-	own, err := store.Import(from)
-	for _, n := range own {
+	countByCollection, err := store.Import(from)
+	for _, n := range countByCollection {
 		r.Observations += n
 	}
 	if from.err != nil {
@@ -142,10 +142,10 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 		err = nil
 	}
 	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
-		textOf(r.Config.Keys, "advertise")); own["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+		textOf(r.Config.Keys, "advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
 		r.AddMissing("hosts",
 			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
-			own["hosts"], old)
+			countByCollection["hosts"], old)
 	}
 	return errors.Join(err, store.Close())
 }

@@ -62,55 +62,55 @@ type Node struct {
 // Save adds a node's files to a backup and returns metadata about the node. An unreadable file is recorded there, and
 // does not fail the backup.
 func (n Node) Save(w *backup.Writer) (any, error) {
-	c := n.Config
-	data, err := filepath.Abs(c.Data)
+	cfg := n.Config
+	data, err := filepath.Abs(cfg.Data)
 	if err != nil {
 		return nil, err
 	}
-	f := &nodeInfo{
+	info := &nodeInfo{
 		Data:     data,
-		Config:   c.Portable(),
-		Samples:  countFiles(c.Files.Store),
-		Evidence: countFiles(c.Evidence.Dir),
+		Config:   cfg.Portable(),
+		Samples:  countFiles(cfg.Files.Store),
+		Evidence: countFiles(cfg.Evidence.Dir),
 	}
-	if c.Evidence.Dir == "" {
-		f.Evidence = countFiles(filepath.Join(data, "evidence"))
+	if cfg.Evidence.Dir == "" {
+		info.Evidence = countFiles(filepath.Join(data, "evidence"))
 	}
 	_, err = os.Stat(filepath.Join(data, format.StoreDir))
-	f.Events = err == nil && !c.Store.Off && !c.Store.IsExternal()
+	info.Events = err == nil && !cfg.Store.Off && !cfg.Store.IsExternal()
 	children, _ := os.ReadDir(n.ChildBackups) // most sites keep none
 	for _, child := range children {
-		if notes, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(notes) > 0 {
-			f.Children = append(f.Children, child.Name())
+		if manifests, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(manifests) > 0 {
+			info.Children = append(info.Children, child.Name())
 		}
 	}
 	if err := w.Add(itemObservations, n.Observations.Export); err != nil {
 		return nil, err
 	}
-	paths := []string{filepath.Join(c.Data, settingsFile), filepath.Join(c.Data, "settings.d")}
+	paths := []string{filepath.Join(cfg.Data, settingsFile), filepath.Join(cfg.Data, "settings.d")}
 	for _, list := range n.Files {
 		more, err := list()
 		paths = append(paths, more...)
 		if err != nil {
-			f.Unread = append(f.Unread, err.Error())
+			info.Unread = append(info.Unread, err.Error())
 		}
 	}
 	files := map[string]string{} // paths by item
 	for _, path := range filesIn(paths...) {
-		if within, err := filepath.Rel(c.Data, path); err == nil && filepath.IsLocal(within) {
+		if within, err := filepath.Rel(cfg.Data, path); err == nil && filepath.IsLocal(within) {
 			files[prefixData+filepath.ToSlash(within)] = path
 		}
 	}
-	if c.Path != "" {
-		files[itemConfig] = c.Path
+	if cfg.Path != "" {
+		files[itemConfig] = cfg.Path
 	}
-	f.addReferencedFiles(files)
+	info.addReferencedFiles(files)
 	for _, item := range slices.Sorted(maps.Keys(files)) {
-		if err := f.addFile(w, item, files[item]); err != nil {
+		if err := info.addFile(w, item, files[item]); err != nil {
 			return nil, err
 		}
 	}
-	return f, nil
+	return info, nil
 }
 
 // isSecret and isOutput identify the configuration keys whose files are never backed up: secrets, and the node's own
