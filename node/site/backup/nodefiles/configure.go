@@ -41,7 +41,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err == nil {
 		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
-	// a default, not a user's choice
+	// This value was written as a default for new sites and is not a user's choice, so it must not override the backup.
 	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
@@ -65,6 +65,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 			existing.Keys[i].Value = r.quotePath(path, s.Text())
 		}
 	}
+	// Drop settings from the backup, one at a time, until the configuration is valid.
 	var text string
 	for {
 		text = header +
@@ -84,7 +85,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 		}
 	}
 	r.Settings += len(fromBackup)
-	// a hand-written file, which may have comments
+	// Keep a copy of a hand-written file, because it may have comments.
 	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) {
 		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
 			return nil, err
@@ -105,6 +106,7 @@ func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]con
 		*taken = slices.Delete(*taken, i, i+1)
 		return true
 	}
+	// Otherwise the key may name a list entry, as in inputs[2].listen.
 	name, rest, _ := strings.Cut(p.Key, "[")
 	index, _, _ := strings.Cut(rest, "]")
 	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
@@ -126,11 +128,14 @@ func (r *restorer) quotePath(file, path string) string {
 	return strconv.Quote(path)
 }
 
+// adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It reports the
+// others in the result.
 func (r *restorer) adaptKeys(existing config.Portable) (taken []config.Setting, err error) {
 	var certificates []config.Setting
 	complete := true
 	for _, s := range r.Config.Keys {
 		switch {
+		// The node's identity and location, and settings that the file already has, are never taken from the backup.
 		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(existing.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
@@ -166,6 +171,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (taken []config.Setting, 
 	return taken, nil
 }
 
+// adaptLists returns the existing lists, extended by the backup's entries that have new names and suit this machine.
 func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.Setting, error) {
 	lists := existing.Lists
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
@@ -215,6 +221,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 			}
 		}
 		s.Value = strconv.Quote(path)
+	// This machine cannot listen on the address. If it was the old node's own host, the new node's host replaces it.
 	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(oldValue):
 		host, port, _ := net.SplitHostPort(oldValue) // isLocal has already parsed it
 		oldHost, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),

@@ -47,6 +47,8 @@ type restorer struct {
 	listen   string // of the new node
 }
 
+// openBackup opens the files of a backup. It returns nil without an error if the backup is from a release that stored
+// none.
 func openBackup(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
 	contents, err := c.OpenContents(sealer)
 	if contents == nil {
@@ -171,6 +173,7 @@ func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	return true, durable.Replace(f.Name(), path)
 }
 
+// noteExcluded adds notes about the data that the node had but that backups do not include.
 func (r *restorer) noteExcluded() {
 	if r.Events {
 		r.AddMissing("events",

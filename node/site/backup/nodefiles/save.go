@@ -54,7 +54,7 @@ type nodeInfo struct {
 type Node struct {
 	Config       *config.Config
 	Observations *lwwstore.Store
-	// list files and directories in the data directory; missing ones are skipped
+	// Files holds functions that list further files and directories in the data directory. Missing ones are skipped.
 	Files        []func() ([]string, error)
 	ChildBackups string // directory
 }
