@@ -53,7 +53,7 @@ func configKind() datadir.Kind {
 // kinds lists every file that a node writes into its data directory. A new file needs a line here, or the test that
 // damages each file fails.
 func kinds(cfg *config.Config) []datadir.Kind {
-	in := func(patterns ...string) []string { return patterns }
+	globs := func(patterns ...string) []string { return patterns }
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
 	dropSnapshot := func(name string) (string, error) { return cluster.DropSnapshot(raft, path.Base(path.Dir(name))) }
@@ -62,74 +62,74 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		configKind(),
 		{
 			Name:      kindKeys,
-			Patterns:  in("node.key", "node.crt", "trust.pem"),
+			Patterns:  globs("node.key", "node.crt", "trust.pem"),
 			Form:      copied,
 			Permanent: true,
 			Essential: true,
 			Valid:     isCompletePEM,
 			Parsed:    true,
 		},
-		{Name: kindKeys, Patterns: in("data.key", "site.key.sealed"), Form: copied, Permanent: true, Essential: true},
+		{Name: kindKeys, Patterns: globs("data.key", "site.key.sealed"), Form: copied, Permanent: true, Essential: true},
 		{
 			Name:      kindKeys,
-			Patterns:  in("member.json"),
+			Patterns:  globs("member.json"),
 			Form:      copied,
 			Permanent: true,
 			Essential: true,
 			Valid:     json.Valid,
 			Parsed:    true,
 		},
-		{Name: kindKeys, Patterns: in("recovery.pub"), Form: copied, Permanent: true},
-		{Name: kindCache, Patterns: in(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: isNumber},
-		{Name: kindCache, Patterns: in(mesh.NodesFile), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
+		{Name: kindKeys, Patterns: globs("recovery.pub"), Form: copied, Permanent: true},
+		{Name: kindCache, Patterns: globs(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: isNumber},
+		{Name: kindCache, Patterns: globs(mesh.NodesFile), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
 		{
 			Name:      kindSettings,
-			Patterns:  in("settings.json"),
+			Patterns:  globs("settings.json"),
 			Form:      copied,
 			Permanent: true,
 			Valid:     json.Valid,
 			Parsed:    true,
 		},
-		{Name: kindSettings, Patterns: in("settings.d/*"), Form: copied, Valid: isText},
-		{Name: kindSettings, Patterns: in("new-site"), KeepInPlace: true},
+		{Name: kindSettings, Patterns: globs("settings.d/*"), Form: copied, Valid: isText},
+		{Name: kindSettings, Patterns: globs("new-site"), KeepInPlace: true},
 
-		{Name: kindLedger, Patterns: in(stateFile), Form: database, Permanent: true, InUse: true, Parsed: true},
+		{Name: kindLedger, Patterns: globs(stateFile), Form: database, Permanent: true, InUse: true, Parsed: true},
 		{
 			Name:      kindLedger,
-			Patterns:  in("raft/log/wal-meta.db"),
+			Patterns:  globs("raft/log/wal-meta.db"),
 			Form:      database,
 			Permanent: true,
 			InUse:     true,
 			MoveAside: dropLog,
 		},
-		{Name: kindLedger, Patterns: in("raft/log/*.wal"), Queue: true, InUse: true, MoveAside: dropLog},
+		{Name: kindLedger, Patterns: globs("raft/log/*.wal"), Queue: true, InUse: true, MoveAside: dropLog},
 		{
 			Name:      kindLedger,
-			Patterns:  in("raft/snapshots/*/*"),
+			Patterns:  globs("raft/snapshots/*/*"),
 			Form:      immutable,
 			Bulk:      true,
 			InUse:     true,
 			MoveAside: dropSnapshot,
 		},
-		{Name: kindSpool, Patterns: in("spool/*.seg"), Form: datadir.Appended, KeepInPlace: true},
-		{Name: kindSpool, Patterns: in("spool-format1/*"), KeepInPlace: true, Bulk: true},
-		{Name: kindArchive, Patterns: in("archive/??/*"), Form: immutable, Bulk: true, KeepInPlace: true},
+		{Name: kindSpool, Patterns: globs("spool/*.seg"), Form: datadir.Appended, KeepInPlace: true},
+		{Name: kindSpool, Patterns: globs("spool-format1/*"), KeepInPlace: true, Bulk: true},
+		{Name: kindArchive, Patterns: globs("archive/??/*"), Form: immutable, Bulk: true, KeepInPlace: true},
 
-		{Name: kindObservations, Patterns: in("shelves.db"), Form: database, Permanent: true, InUse: true},
-		{Name: kindIntel, Patterns: in("intel/*"), Form: immutable, Bulk: true},
+		{Name: kindObservations, Patterns: globs("shelves.db"), Form: database, Permanent: true, InUse: true},
+		{Name: kindIntel, Patterns: globs("intel/*"), Form: immutable, Bulk: true},
 		{
 			Name:      kindBaseline,
-			Patterns:  in("addresses"),
+			Patterns:  globs("addresses"),
 			Permanent: true,
 			Valid:     func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil },
 		},
-		{Name: kindBaseline, Patterns: in("baselines", "business"), Permanent: true},
+		{Name: kindBaseline, Patterns: globs("baselines", "business"), Permanent: true},
 
-		{Name: kindJournal, Patterns: in("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
-		{Name: kindManifest, Patterns: in("events/*.manifest", "store/*/manifests/*"), Bulk: true, KeepInPlace: true},
+		{Name: kindJournal, Patterns: globs("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
+		{Name: kindManifest, Patterns: globs("events/*.manifest", "store/*/manifests/*"), Bulk: true, KeepInPlace: true},
 		{
 			Name:      kindPosition,
-			Patterns:  in("events/*.position"),
+			Patterns:  globs("events/*.position"),
 			Form:      copied,
 			Permanent: true,
 			Bulk:      true,
@@ -138,17 +138,17 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		},
 		{
 			Name:      kindPosition,
-			Patterns:  in("events/*.alerts"),
+			Patterns:  globs("events/*.alerts"),
 			Form:      copied,
 			Permanent: true,
 			Bulk:      true,
 			Valid:     isTextLine,
 			Parsed:    true,
 		},
-		{Name: kindPosition, Patterns: in("positions/*"), Permanent: true, Bulk: true, Valid: isValidPosition},
+		{Name: kindPosition, Patterns: globs("positions/*"), Permanent: true, Bulk: true, Valid: isValidPosition},
 		{
 			Name:     kindStore,
-			Patterns: in("store/*/data/partitions/????????"),
+			Patterns: globs("store/*/data/partitions/????????"),
 			Form:     datadir.Folder,
 			Bulk:     true,
 			Expired:  func(name string) bool { return dayExpired(cfg, name) },
@@ -156,37 +156,37 @@ func kinds(cfg *config.Config) []datadir.Kind {
 
 		{
 			Name:        kindEvidence,
-			Patterns:    in("evidence/*.pcapng", "evidence/*.sealed"),
+			Patterns:    globs("evidence/*.pcapng", "evidence/*.sealed"),
 			Form:        immutable,
 			MaxFiles:    10000,
 			Bulk:        true,
 			KeepInPlace: true,
 		},
-		{Name: kindEvidenceIndex, Patterns: in("evidence/index"), Bulk: true, KeepInPlace: true},
+		{Name: kindEvidenceIndex, Patterns: globs("evidence/index"), Bulk: true, KeepInPlace: true},
 		{
 			Name:     kindBackups,
-			Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
+			Patterns: globs("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
 			Form:     immutable,
 			Bulk:     true,
 		},
-		{Name: kindRelease, Patterns: in(releasesFile), WrittenUnlocked: true, Valid: json.Valid},
+		{Name: kindRelease, Patterns: globs(releasesFile), WrittenUnlocked: true, Valid: json.Valid},
 		{
 			Name:            kindCache,
-			Patterns:        in("releases/installation.json"),
+			Patterns:        globs("releases/installation.json"),
 			Harmless:        true,
 			WrittenUnlocked: true,
 			Valid:           json.Valid,
 		},
-		{Name: kindRelease, Patterns: in("releases/fengsui-*"), Form: immutable, Bulk: true, InUse: true},
+		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: immutable, Bulk: true, InUse: true},
 
-		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, InUse: true},
-		{Name: kindCache, Patterns: in("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
+		{Name: kindCache, Patterns: globs("cases.db"), Form: database, Harmless: true, InUse: true},
+		{Name: kindCache, Patterns: globs("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
 		// the nodes compare these files themselves
-		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
-		{Name: kindCache, Patterns: in("known-addresses"), Harmless: true, Valid: isText},
-		{Name: kindCache, Patterns: in("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: in("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: in("spool/exposed"), Harmless: true},
+		{Name: kindCache, Patterns: globs("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
+		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
+		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: globs("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: globs("spool/exposed"), Harmless: true},
 	}
 }
 
@@ -225,10 +225,10 @@ func dayExpired(cfg *config.Config, name string) bool {
 	parts := strings.Split(name, "/")
 	class, day := parts[1], parts[len(parts)-1]
 	began, err := time.Parse("20060102", day)
-	_, aside := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
+	_, quarantineErr := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
 	const legalDays = 184 // retained regardless of the configuration
 	days := max(legalDays,
 		map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
-	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
+	return err != nil || quarantineErr == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
 		time.Since(began) > time.Duration(days-1)*24*time.Hour
 }

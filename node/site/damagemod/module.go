@@ -33,14 +33,14 @@ type Module struct {
 	storage *storagemod.Module
 
 	// Owned by run.
-	unreadable uint64               // ledger states that were moved aside and reported
-	copied     uint64               // how far observations had been copied at the last scan
-	tried      map[string]time.Time // when each archive segment was last requested
+	unreadable         uint64               // ledger states that were moved aside and reported
+	copied             uint64               // how far observations had been copied at the last scan
+	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
 
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh, storage *storagemod.Module) *Module {
-	return &Module{mesh: mesh, storage: storage, tried: map[string]time.Time{}}
+	return &Module{mesh: mesh, storage: storage, segmentRequestedAt: map[string]time.Time{}}
 }
 
 // Spec implements module.Module.

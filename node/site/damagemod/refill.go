@@ -20,7 +20,7 @@ const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
 // refill marks the losses whose content has been restored. Most files are fetched by their owners.
 func (m *Module) refill(ctx context.Context) {
-	maps.DeleteFunc(m.tried, func(_ string, at time.Time) bool { return time.Since(at) > segmentRetryDelay })
+	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool { return time.Since(at) > segmentRetryDelay })
 	caughtUp := sync.OnceValue(func() bool {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
@@ -56,10 +56,10 @@ func (m *Module) refill(ctx context.Context) {
 // refillSegment repairs an archive segment from the other nodes, or else from the site's backup.
 func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	d, err := archive.ParseDigest(path.Base(name))
-	if _, triedRecently := m.tried[name]; err != nil || triedRecently {
+	if _, triedRecently := m.segmentRequestedAt[name]; err != nil || triedRecently {
 		return false
 	}
-	m.tried[name] = time.Now()
+	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
 		_ = m.storage.Archive.Check(ctx, d, 0) // makes the archive notice that the file is damaged
 		return m.storage.Archive.Ensure(ctx, d) == nil && m.storage.Archive.Check(ctx, d, 0) == nil
