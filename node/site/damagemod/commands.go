@@ -23,6 +23,7 @@ func (m *Module) routes(r *api.Router) {
 		Need:    user.RightSystem,
 		Summary: "Accept the loss of damaged files",
 	}, func(ctx context.Context, in *api.Body[api.LossAcknowledgement]) ([]api.FileLoss, error) {
+		// Exactly one of All and Files must be given.
 		if in.Body.All == (len(in.Body.Files) > 0) {
 			return nil, api.Problemf(api.CodeBadRequest, "", "give either files or all")
 		}

@@ -204,6 +204,7 @@ func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
 	}
+	// A longer file that holds only zeros is damaged.
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 

@@ -22,7 +22,7 @@ import (
 
 const (
 	scanInterval     = 2 * time.Second
-	scansPerBulkScan = 30 // Bulk files are included once in this many scans
+	scansPerBulkScan = 30 // files of a kind marked Bulk are included once in this many scans
 	reportedFilesMax = 10 // files of one kind in a health report
 )
 
@@ -113,6 +113,7 @@ func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	}
 	var groups []*group
 	state := telemetry.OK
+	// Losses with the same description are grouped. Those not yet restored (refilled) come first.
 	list := m.Losses()
 	slices.SortStableFunc(list, func(a, b api.FileLoss) int { return a.Refilled.Compare(b.Refilled) })
 	for _, l := range list {

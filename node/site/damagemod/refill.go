@@ -27,6 +27,7 @@ func (m *Module) refill(ctx context.Context) {
 		return m.Cluster.Catchup(ctx) == nil
 	})
 	for _, l := range m.Inventory.Losses() {
+		// Skip losses that are already restored, that need a restart, or that stand for several files.
 		if !l.Refilled.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
 			continue
 		}

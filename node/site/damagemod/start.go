@@ -75,6 +75,8 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 			n, _ := strconv.ParseUint(strings.TrimSpace(string(read(mesh.StartsFile))), 10, 64)
 			return n
 		},
+		// The directory counts as replaced if it awaits migration under the same node key, or if it has a different key
+		// that loads.
 		IsReplaced: func() bool {
 			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
 				return false

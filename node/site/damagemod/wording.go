@@ -11,6 +11,7 @@ const lostKeysRemedy = "put the file back from a copy of this directory; or set 
 
 // lossTexts describes the data that a kind of file held, and how to get it back.
 func lossTexts(kind string) (lost, remedy api.Wording) {
+	// Each entry has the lost data in Chinese and English, and then the remedy in Chinese and English.
 	w, ok := map[string][4]string{
 		kindKeys: {
 			"本节点的密钥或证书", "a key or certificate of this node",
