@@ -56,7 +56,7 @@ type Manager struct {
 
 	mu         sync.Mutex           // serializes changes
 	adopted    uint64               // number of the keys adopted last
-	site       *gmcrypto.PrivateKey // the site key among them, which may not be certified yet
+	siteKey    *gmcrypto.PrivateKey // the site key among them, which may not be certified yet
 	lastNotDue time.Time            // when this node started, or last found the root not due for renewal
 
 	lastError atomic.Pointer[string] // why the keys are not up to date; nil if they are
@@ -72,7 +72,7 @@ func (m *Manager) LastError() string {
 
 // New returns a Manager; nothing happens before Run.
 func New(cfg Config) *Manager {
-	return &Manager{cfg: cfg, site: cfg.Credentials.SiteKey(), lastNotDue: time.Now()}
+	return &Manager{cfg: cfg, siteKey: cfg.Credentials.SiteKey(), lastNotDue: time.Now()}
 }
 
 // A Manager also runs without being woken, because time alone can make a renewal due, and failures are retried.
@@ -85,7 +85,7 @@ const (
 func (m *Manager) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := m.cfg.Register.Changed()
-		lead := m.cfg.LeaderChanged()
+		leaderChanged := m.cfg.LeaderChanged()
 		rootsChanged := m.cfg.Roots.Changed()
 		wait := pollInterval
 		more, err := m.step(ctx)
@@ -102,15 +102,15 @@ func (m *Manager) Run(ctx context.Context) error {
 		if more && err == nil {
 			continue
 		}
-		late := time.NewTimer(wait)
+		timer := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-lead:
+		case <-leaderChanged:
 		case <-rootsChanged:
-		case <-late.C:
+		case <-timer.C:
 		}
-		late.Stop()
+		timer.Stop()
 	}
 	return nil
 }
@@ -133,12 +133,12 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	c := m.cfg.Credentials
+	cred := m.cfg.Credentials
 	// a revoked node must not generate the keys that the others will use
-	if !m.cfg.IsLeader() || !shared.HasNode(c.Member.Node) {
+	if !m.cfg.IsLeader() || !shared.HasNode(cred.Member.Node) {
 		return false, nil
 	}
-	top, now := c.IsTop(), time.Now()
+	isTop, now := cred.IsTop(), time.Now()
 	switch {
 	case shared.Left:
 		m.cfg.Logger.Info("a node has left: generating new keys for the others")
@@ -146,29 +146,29 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		secrets, err := c.RotatedSecrets(nodeKeys)
+		secrets, err := cred.RotatedSecrets(nodeKeys)
 		if err != nil {
 			return false, err
 		}
 		shared.Chain, shared.Drawn = nil, now
-		if top {
-			shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), now)
+		if isTop {
+			shared.Chain, err = cred.SuccessorRoots(secrets.SiteKey.Public(), now)
 			if err != nil {
 				return false, err
 			}
 		}
 		return true, m.commit(ctx, shared, secrets)
-	case top && m.rootDue(now):
+	case isTop && m.rootDue(now):
 		return true, m.rotateRoot(ctx, shared)
-	case top && len(c.Roots()) > 1 && !slices.EqualFunc(announced, c.Roots(), (*identity.Certificate).Equal):
-		return true, m.cfg.Roots.Announce(ctx, c.Roots())
+	case isTop && len(cred.Roots()) > 1 && !slices.EqualFunc(announced, cred.Roots(), (*identity.Certificate).Equal):
+		return true, m.cfg.Roots.Announce(ctx, cred.Roots())
 	case shared.Number > 0 && len(shared.Chain) == 0:
 		return true, m.certify(ctx, shared)
 	case shared.Number > 0 && len(shared.Missing) > 0:
 		return true, m.commit(ctx, shared, m.currentSecrets())
-	case !top &&
-		(!now.Before(renewAt(c.SiteCertificate())) || m.hasNewerIssuer(c.SiteChain()) ||
-			m.issuerNoLongerAbove(c.SiteChain())):
+	case !isTop &&
+		(!now.Before(renewAt(cred.SiteCertificate())) || m.hasNewerIssuer(cred.SiteChain()) ||
+			m.issuerNoLongerAbove(cred.SiteChain())):
 		return true, m.certify(ctx, shared)
 	}
 	return m.cfg.Resign(ctx)
@@ -177,9 +177,9 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 // hasNewerIssuer reports whether the parent has a newer certificate than the one that issued the site's own, with
 // another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time.
 func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
-	for _, shown := range m.cfg.Parent() { // after a move, the issuer is further up in the new parent's chain
-		if shown.Site() == chain[1].Site() {
-			return !shown.Equal(chain[1]) && !shown.NotBefore().Before(chain[1].NotBefore())
+	for _, cert := range m.cfg.Parent() { // after a move, the issuer is further up in the new parent's chain
+		if cert.Site() == chain[1].Site() {
+			return !cert.Equal(chain[1]) && !cert.NotBefore().Before(chain[1].NotBefore())
 		}
 	}
 	return false
@@ -263,7 +263,7 @@ func renewAt(c *identity.Certificate) time.Time {
 // certificate.
 func (m *Manager) currentSecrets() enrol.Secrets {
 	s := m.cfg.Credentials.Secrets(nil)
-	s.SiteKey = m.site
+	s.SiteKey = m.siteKey
 	return s
 }
 
@@ -276,11 +276,11 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	if sealed == nil {
 		return nil // the leader will notice, and wrap them for this node
 	}
-	site, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
+	siteKey, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
 	if err != nil {
 		return fmt.Errorf("adopting generation %d of the site's keys: %w", shared.Number, err)
 	}
-	m.site, m.adopted = site, shared.Number
+	m.siteKey, m.adopted = siteKey, shared.Number
 	if renewed {
 		m.cfg.Logger.Info("the site has a new key, and this node has a certificate signed by it",
 			"number", shared.Number)
@@ -306,7 +306,7 @@ func (m *Manager) certify(ctx context.Context, shared *register.Shared) error {
 		return fmt.Errorf("asking the parent for a certificate: %w", err)
 	}
 	c := m.cfg.Credentials
-	shared.Chain, err = register.Renew(ctx, conn, c.Member.Site, c.SiteKey(), m.site, c.Trust)
+	shared.Chain, err = register.Renew(ctx, conn, c.Member.Site, c.SiteKey(), m.siteKey, c.Trust)
 	if err != nil {
 		return err
 	}
