@@ -140,6 +140,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	}
 	isTop, now := cred.IsTop(), time.Now()
 	switch {
+	// A node was revoked after the current keys were generated.
 	case shared.Left:
 		m.cfg.Logger.Info("a node has left: generating new keys for the others")
 		nodeKeys, err := m.cfg.NodeKeys()
@@ -162,8 +163,10 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		return true, m.rotateRoot(ctx, shared)
 	case isTop && len(cred.Roots()) > 1 && !slices.EqualFunc(announced, cred.Roots(), (*identity.Certificate).Equal):
 		return true, m.cfg.Roots.Announce(ctx, cred.Roots())
+	// The site key has no certificate yet. Number is 0 while the first node's initial keys are in use.
 	case shared.Number > 0 && len(shared.Chain) == 0:
 		return true, m.certify(ctx, shared)
+	// Some nodes have no wrapped copy of the secrets yet.
 	case shared.Number > 0 && len(shared.Missing) > 0:
 		return true, m.commit(ctx, shared, m.currentSecrets())
 	case !isTop &&
@@ -250,7 +253,8 @@ func (m *Manager) rootDue(now time.Time) bool {
 		m.lastNotDue = now
 		return false
 	}
-	// monotonic, so a clock jump does not lengthen it
+	// A child that connected after the due time confirms the clock. Otherwise wait for rootRenewalDelay of monotonic
+	// time, which a clock jump does not affect.
 	return m.cfg.Register.ChildConnectedAfter(at) || now.Sub(m.lastNotDue) > rootRenewalDelay
 }
 
