@@ -97,22 +97,22 @@ func (m *Mesh) refill(ctx context.Context) error {
 	if known && len(others) == 0 { // the first try has failed, perhaps on a full disk
 		return cluster.Reseed(m.raftFiles(), nil)
 	}
-	for _, g := range m.Gossip.Members() {
-		if !g.Alive || g.Name == m.Cred.Member.Node {
+	for _, member := range m.Gossip.Members() {
+		if !member.Alive || member.Name == m.Cred.Member.Node {
 			continue
 		}
-		conn, err := m.forward(ctx, g.Name)
+		conn, err := m.forward(ctx, member.Name)
 		if err == nil {
 			err = cluster.Rejoin(ctx, m.raftFiles(), conn)
 		}
 		// one node of two cannot become leader alone
-		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{g.Name}) {
-			err = cluster.Reseed(m.raftFiles(), &cluster.Server{Node: g.Name, Address: g.Addr})
+		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{member.Name}) {
+			err = cluster.Reseed(m.raftFiles(), &cluster.Server{Node: member.Name, Address: member.Addr})
 		}
 		if err == nil {
 			return nil
 		}
-		m.Log.Info("asking for the leader's state", "asked", g.Name, "error", err)
+		m.Log.Info("asking for the leader's state", "asked", member.Name, "error", err)
 	}
 	return fmt.Errorf("%w, and no leader answers: start the other nodes; if they are lost too, run fengsui node recover on the best one, or fengsui node restore",
 		cluster.ErrLogLost)
@@ -126,14 +126,14 @@ func (m *Mesh) repairStartCount() error {
 	}) {
 		return nil
 	}
-	seen, err := register.Starts(m.Table(schema.TableRegister), identity.Peer{
+	recordedStarts, err := register.Starts(m.Table(schema.TableRegister), identity.Peer{
 		Site: m.Site,
 		Node: m.Cred.Member.Node,
 		Key:  m.Cred.NodeKey.Public(),
 	})
-	if err != nil || seen <= m.starts {
+	if err != nil || recordedStarts <= m.starts {
 		return err
 	}
-	m.starts = seen
-	return durable.WriteFile(filepath.Join(m.Config.Data, StartsFile), strconv.AppendUint(nil, seen, 10), 0o600)
+	m.starts = recordedStarts
+	return durable.WriteFile(filepath.Join(m.Config.Data, StartsFile), strconv.AppendUint(nil, recordedStarts, 10), 0o600)
 }

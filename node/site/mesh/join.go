@@ -48,10 +48,10 @@ var ErrOldCopy = errors.New("this data directory is an old copy of the node's di
 // confirmDisk asks the site's other voters how often they have seen this node start, until they form a majority
 // together with this node. An old copy of a disk has forgotten its votes and acknowledgements, and must not vote again.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	if m.confirmed { // the log is being reopened after a failure, so no other process can have used this disk
+	if m.diskConfirmed { // the log is being reopened after a failure, so no other process can have used this disk
 		return nil
 	}
-	own := m.starts
+	ownStarts := m.starts
 	needed := (len(others) + 1) / 2
 	answered := map[string]bool{}
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: time.Second}
@@ -60,21 +60,21 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 			if answered[s.Node] {
 				continue
 			}
-			actx, cancel := context.WithTimeout(ctx, time.Second)
-			site, err := m.askSite(actx, link.Target{Addr: s.Address, Node: s.Node})
+			attemptCtx, cancel := context.WithTimeout(ctx, time.Second)
+			site, err := m.askSite(attemptCtx, link.Target{Addr: s.Address, Node: s.Node})
 			cancel()
 			switch {
 			case err != nil:
 				m.Log.Debug("querying this node's start count from a peer", "asked", s.Node, "error", err)
 				continue
-			case site.Starts > own:
+			case site.Starts > ownStarts:
 				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew "+
 					"(fengsui node remove %s at another node, then node invite)",
-					ErrOldCopy, s.Node, site.Starts, own, m.Cred.Member.Node)
+					ErrOldCopy, s.Node, site.Starts, ownStarts, m.Cred.Member.Node)
 			}
 			answered[s.Node] = true
 			if len(answered) >= needed {
-				m.confirmed = true
+				m.diskConfirmed = true
 				return nil
 			}
 		}
@@ -133,8 +133,8 @@ func (m *Mesh) joinCluster(ctx context.Context) {
 			}
 		}
 		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // the only node must update its own address
-			actx, cancel := context.WithTimeout(ctx, JoinTimeout)
-			if err := m.Cluster.AddVoter(actx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
+			attemptCtx, cancel := context.WithTimeout(ctx, JoinTimeout)
+			if err := m.Cluster.AddVoter(attemptCtx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
 				m.Log.Debug("update own address", "error", err)
 			}
 			cancel()

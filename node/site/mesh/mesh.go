@@ -231,9 +231,9 @@ func (m *Mesh) Addrs() []*wire.NodeAddress {
 }
 
 // Protected lists the addresses that no block list may contain: those of this site's nodes, and more (the parent's).
-func (m *Mesh) Protected(more []string) []netip.Addr {
+func (m *Mesh) Protected(extra []string) []netip.Addr {
 	var list []netip.Addr
-	for _, a := range append(m.peers(), append(more, m.Link.Advertise())...) {
+	for _, a := range append(m.peers(), append(extra, m.Link.Advertise())...) {
 		if ap, err := netip.ParseAddrPort(a); err == nil {
 			list = append(list, ap.Addr().Unmap())
 		}
@@ -258,7 +258,7 @@ func (m *Mesh) NodeKeys() (enrol.NodeKeys, error) {
 // leaving too.
 func (m *Mesh) leaveGossip() error {
 	var err error
-	m.left.Do(func() {
+	m.leaveGossipOnce.Do(func() {
 		if m.Gossip == nil {
 			return
 		}
@@ -273,7 +273,7 @@ func (m *Mesh) leaveGossip() error {
 // closeCluster closes the cluster and then the state it drives.
 func (m *Mesh) closeCluster() error {
 	var errs []error
-	m.stopped.Do(func() {
+	m.closeClusterOnce.Do(func() {
 		if m.Cluster != nil {
 			errs = append(errs, m.Cluster.Close())
 		}
@@ -286,7 +286,7 @@ func (m *Mesh) closeCluster() error {
 
 func (m *Mesh) closeLink() error {
 	var err error
-	m.unlinked.Do(func() {
+	m.closeLinkOnce.Do(func() {
 		if m.Link != nil {
 			err = m.Link.Close()
 		}

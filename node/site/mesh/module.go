@@ -32,13 +32,13 @@ type Mesh struct {
 	State  *fsm.FSM
 	Gossip *gossip.Gossip
 
-	opt       Options
-	backlog   *backlog.Limiter
-	Auth      *peerauth.Authorizer
-	starts    uint64 // this node's start count on disk, before this start
-	confirmed bool   // the disk is known not to be an old copy; owned by the service that runs the cluster
+	opt           Options
+	backlog       *backlog.Limiter
+	Auth          *peerauth.Authorizer
+	starts        uint64 // this node's start count on disk, before this start
+	diskConfirmed bool   // the disk is known not to be an old copy; owned by the service that runs the cluster
 
-	left, stopped, unlinked sync.Once
+	leaveGossipOnce, closeClusterOnce, closeLinkOnce sync.Once
 }
 
 // New returns the module, not yet open.

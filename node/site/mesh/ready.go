@@ -32,22 +32,22 @@ func (m *Mesh) keepReady(ctx context.Context) {
 
 // waitForLeaderLoss returns when there has been no leader for leaderlessTimeout, or when ctx ends.
 func (m *Mesh) waitForLeaderLoss(ctx context.Context) {
-	var since time.Time
+	var leaderlessSince time.Time
 	for {
 		changed := m.Cluster.LeaderWatch()
-		var late <-chan time.Time
+		var timeout <-chan time.Time
 		if _, ok := m.Cluster.Leader(); ok {
-			since = time.Time{}
+			leaderlessSince = time.Time{}
 		} else {
-			if since.IsZero() {
-				since = time.Now()
+			if leaderlessSince.IsZero() {
+				leaderlessSince = time.Now()
 			}
-			late = time.After(leaderlessTimeout - time.Since(since))
+			timeout = time.After(leaderlessTimeout - time.Since(leaderlessSince))
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-late:
+		case <-timeout:
 			return
 		case <-changed:
 		}

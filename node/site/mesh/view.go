@@ -25,11 +25,11 @@ func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 	err = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
 		for _, class := range classes {
-			of, err := journal.Runs(b, class, 0)
+			classRuns, err := journal.Runs(b, class, 0)
 			if err != nil {
 				return err
 			}
-			runs = append(runs, of...)
+			runs = append(runs, classRuns...)
 		}
 		return err
 	})
@@ -40,9 +40,9 @@ func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 func (m *Mesh) Halted() (list []string) {
 	_ = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		streams, err := journal.Streams(b, 0)
-		for _, l := range streams {
-			if l.Halted() {
-				list = append(list, l.Lane.String())
+		for _, stream := range streams {
+			if stream.Halted() {
+				list = append(list, stream.Lane.String())
 			}
 		}
 		return err
