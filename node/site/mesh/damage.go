@@ -42,7 +42,7 @@ func (m *Mesh) raftFiles() cluster.Config {
 }
 
 // openRepaired opens the cluster. A damaged log is moved aside. The only node of a site then continues from its state
-// at once, and any other node waits for refill.
+// at once. Any other node returns the error, and must fetch the state through Mesh.refill.
 func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	c, err := m.openCluster()
 	switch {
@@ -59,8 +59,10 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 			Aside:   aside,
 		})
 		err = cluster.ErrLogLost
+	// The cluster has opened, or has failed for a reason other than lost files.
 	case !errors.Is(err, cluster.ErrMissing):
 		return c, err
+	// Files are missing. Report the loss unless it is already reported.
 	case !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
 		return l.Kind == KindLedger && l.Refilled.IsZero()
 	}):
@@ -85,6 +87,7 @@ func (m *Mesh) otherNodes() (others []string, known bool) {
 		}
 	}
 	applied, _ := m.State.Applied()
+	// The list is reliable if it includes this node, or if this is the site's first node, which does not enrol.
 	return others, err == nil && applied > 0 && (len(others) < len(nodeKeys) || m.Cred.Member.First)
 }
 

@@ -119,8 +119,8 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 	return c, nil
 }
 
-// Verifier returns a function that verifies chains against the trusted roots. It also accepts guest certificates,
-// because a new peer must be able to enrol. The authorizer checks the role.
+// Verifier returns a function that verifies chains against the trusted roots. It also accepts the certificates of peers
+// that have not enrolled yet, so that they can enrol. The authorizer checks the role.
 func Verifier(trust *identity.Trust) func([]*identity.Certificate) (identity.Peer, error) {
 	trust = trust.WithEnrollingPeers()
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
@@ -230,7 +230,8 @@ func (m *Mesh) Addrs() []*wire.NodeAddress {
 	return list
 }
 
-// Protected lists the addresses that no block list may contain: those of this site's nodes, and more (the parent's).
+// Protected lists the addresses that no block list may contain: those of this site's nodes, and extra, which holds the
+// parent's.
 func (m *Mesh) Protected(extra []string) []netip.Addr {
 	var list []netip.Addr
 	for _, a := range append(m.peers(), append(extra, m.Link.Advertise())...) {
@@ -301,8 +302,8 @@ type Options struct {
 	Socket net.PacketConn        // instead of a UDP socket
 }
 
-// AppendOwn proposes batches of this site to its ledger, in order. They must be of one class, and may wait for that
-// class's backlog of closed runs.
+// AppendOwn proposes this site's own batches of records to its ledger, in order. They must be of one class. It may
+// first wait for that class's backlog to shrink; see backlog.Limiter.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
 	if len(batches) > 0 {
 		if first, err := journal.DecodeFormed(batches[0]); err == nil { // on error the ledger refuses the batch

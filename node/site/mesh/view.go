@@ -20,7 +20,7 @@ func (m *Mesh) ChildOf(origin identity.Site) identity.Site {
 	return child
 }
 
-// Runs returns all runs of all journals in the state.
+// Runs returns the runs of every record class in the ledger's journal.
 func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 	err = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
