@@ -73,11 +73,11 @@ type migration struct {
 // must hold the directory's lock.
 func Run(cfg Config) error { return run(cfg, func(string) {}) }
 
-func run(cfg Config, done func(string)) error {
+func run(cfg Config, afterStep func(string)) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), afterStep: done}
+	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), afterStep: afterStep}
 	declared, err := format.Of(cfg.Dir)
 	if err != nil {
 		return err
@@ -129,9 +129,9 @@ func Needed(dir string, site identity.Site, passphrase []byte) bool {
 
 // build writes and checks the new files.
 func (m *migration) build(keys *oldKeys) error {
-	if kept := filepath.Join(m.Dir, oldFilesDir); exists(kept) {
-		if err := os.Remove(kept); err != nil {
-			return fmt.Errorf("%s is in the way, move it elsewhere: %w", kept, err)
+	if oldDir := filepath.Join(m.Dir, oldFilesDir); exists(oldDir) {
+		if err := os.Remove(oldDir); err != nil {
+			return fmt.Errorf("%s is in the way, move it elsewhere: %w", oldDir, err)
 		}
 	}
 	for _, name := range []string{nodeKeyFile, nodeCrtFile, dataKeyFile, trustFile, memberFile} {
@@ -189,20 +189,20 @@ func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) erro
 // install moves the checked files into place. The site's key is removed first and installed last, so that no earlier
 // release can start on a mixture of files.
 func (m *migration) install() error {
-	kept := filepath.Join(m.Dir, oldFilesDir)
-	if err := durable.EnsureDir(kept, 0o700); err != nil {
+	oldDir := filepath.Join(m.Dir, oldFilesDir)
+	if err := durable.EnsureDir(oldDir, 0o700); err != nil {
 		return err
 	}
 	for _, name := range []string{siteKeyFile, memberFile, startsFile, stateDir, raftDir} {
 		if !exists(filepath.Join(m.work, name)) { // the new one is in place already
 			continue
 		}
-		if err := m.move(m.Dir, kept, name); err != nil {
+		if err := m.move(m.Dir, oldDir, name); err != nil {
 			return err
 		}
 	}
 	if exists(filepath.Join(m.work, siteKeyFile)) {
-		if err := m.move(m.Dir, kept, spoolDir); err != nil {
+		if err := m.move(m.Dir, oldDir, spoolDir); err != nil {
 			return err
 		}
 	}

@@ -32,17 +32,17 @@ func (r *reader) bytes(n int) []byte {
 	return r.b[r.off-n : r.off : r.off]
 }
 
-func (r *reader) number(bytes int) (n uint64) {
+func (r *reader) readUint(bytes int) (n uint64) {
 	for _, b := range r.bytes(bytes) {
 		n = n<<8 | uint64(b)
 	}
 	return n
 }
 
-func (r *reader) text() string { return string(r.bytes(int(r.number(1)))) }
+func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
 
 func (r *reader) stream() journal.Lane {
-	return journal.Lane{Origin: identity.Site(r.text()), Epoch: uint32(r.number(4)), Class: wire.Class(r.number(1))}
+	return journal.Lane{Origin: identity.Site(r.text()), Epoch: uint32(r.readUint(4)), Class: wire.Class(r.readUint(1))}
 }
 
 func (r *reader) end() error {
@@ -71,11 +71,11 @@ type oldRecord struct {
 
 func parseStored(b []byte) (o oldRecord, err error) {
 	r := reader{b: b}
-	if v := r.number(1); r.err == nil && v != 1 {
+	if v := r.readUint(1); r.err == nil && v != 1 {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
 	copy(o.id[:], r.bytes(len(o.id)))
-	o.at, o.ingest, o.received = int64(r.number(8)), int64(r.number(8)), int64(r.number(8))
+	o.at, o.ingest, o.received = int64(r.readUint(8)), int64(r.readUint(8)), int64(r.readUint(8))
 	r.bytes(4)
 	o.kind = r.text()
 	o.payload = r.bytes(len(b) - r.off)
@@ -83,8 +83,8 @@ func parseStored(b []byte) (o oldRecord, err error) {
 }
 
 // decrypt replaces the encrypted payload with its plaintext.
-func (o *oldRecord) decrypt(s *gmcrypto.Sealer, l journal.Lane) (err error) {
-	context := append(append(appendText(nil, string(l.Origin)), byte(l.Class)), o.id[:]...)
+func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Lane) (err error) {
+	context := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
 	o.payload, err = s.Open(nil, o.payload, context)
 	return err
 }
@@ -143,9 +143,9 @@ func (o *oldRecord) convert() journal.Record {
 }
 
 // epochID derives an ID for an epoch of format 1, which had only numbers.
-func epochID(l journal.Lane) journal.Hash {
-	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)),
-		l.Epoch))
+func epochID(stream journal.Lane) journal.Hash {
+	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(stream.Origin)),
+		stream.Epoch))
 }
 
 // field is one field of a protobuf message.
@@ -170,11 +170,11 @@ func eachField(b []byte, visit func(field)) error {
 		size := uint64(0)
 		switch tag & 7 {
 		case 0, 2:
-			v, more := binary.Uvarint(b[n:])
-			if more <= 0 {
+			v, varintLen := binary.Uvarint(b[n:])
+			if varintLen <= 0 {
 				return errMessage
 			}
-			n += more
+			n += varintLen
 			if tag&7 == 0 {
 				f.value = v
 			} else {

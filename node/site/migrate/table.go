@@ -39,34 +39,34 @@ type oldStream struct {
 	high, delivered uint64
 }
 
-func streamKey(l journal.Lane) []byte {
-	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(l.Class)}, string(l.Origin)), l.Epoch)
+func streamKey(stream journal.Lane) []byte {
+	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(stream.Class)}, string(stream.Origin)), stream.Epoch)
 }
 
-func recordKey(l journal.Lane, seq uint64) []byte {
-	b := binary.BigEndian.AppendUint32(appendText([]byte{'r'}, string(l.Origin)), l.Epoch)
-	return binary.BigEndian.AppendUint64(append(b, byte(l.Class)), seq)
+func recordKey(stream journal.Lane, seq uint64) []byte {
+	b := binary.BigEndian.AppendUint32(appendText([]byte{'r'}, string(stream.Origin)), stream.Epoch)
+	return binary.BigEndian.AppendUint64(append(b, byte(stream.Class)), seq)
 }
 
-func getStream(b *bbolt.Bucket, l journal.Lane) oldStream {
-	r := reader{b: b.Get(streamKey(l))}
-	return oldStream{l, r.number(8), r.number(8)}
+func getStream(b *bbolt.Bucket, stream journal.Lane) oldStream {
+	r := reader{b: b.Get(streamKey(stream))}
+	return oldStream{stream, r.readUint(8), r.readUint(8)}
 }
 
-func putStream(b *bbolt.Bucket, l oldStream) error {
-	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, l.high), l.delivered)
-	return b.Put(streamKey(l.Lane), append(v, make([]byte, 24)...))
+func putStream(b *bbolt.Bucket, stream oldStream) error {
+	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, stream.high), stream.delivered)
+	return b.Put(streamKey(stream.Lane), append(v, make([]byte, 24)...))
 }
 
 func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	c := b.Cursor()
 	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
 		r := reader{b: k, off: 1}
-		l := journal.Lane{Class: wire.Class(r.number(1)), Origin: identity.Site(r.text()), Epoch: uint32(r.number(4))}
+		stream := journal.Lane{Class: wire.Class(r.readUint(1)), Origin: identity.Site(r.text()), Epoch: uint32(r.readUint(4))}
 		if err := r.end(); err != nil {
 			return nil, fmt.Errorf("the key of a lane: %w", err)
 		}
-		list = append(list, getStream(b, l))
+		list = append(list, getStream(b, stream))
 	}
 	return list, nil
 }
@@ -81,13 +81,13 @@ func translateEntry(b []byte) ([]byte, error) {
 	}
 	r := reader{b: b[:end], off: 2}
 	var list []ledger.Command
-	for n := r.number(2); n > 0 && r.err == nil; n-- {
-		c := ledger.Command{Kind: uint16(r.number(2)), Version: uint8(r.number(1)), Flags: uint8(r.number(1))}
-		if at := int64(r.number(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
+	for n := r.readUint(2); n > 0 && r.err == nil; n-- {
+		c := ledger.Command{Kind: uint16(r.readUint(2)), Version: uint8(r.readUint(1)), Flags: uint8(r.readUint(1))}
+		if at := int64(r.readUint(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
 			c.At = time.Unix(0, at)
 		}
 		copy(c.ID[:], r.bytes(len(c.ID)))
-		c.Body = r.bytes(int(r.number(4)))
+		c.Body = r.bytes(int(r.readUint(4)))
 		list = append(list, c)
 	}
 	if err := r.end(); err != nil {
@@ -103,7 +103,7 @@ type oldTable struct{}
 func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b, r, at := tx.Bucket(), &reader{b: c.Body}, uint64(c.At.UnixNano())
 	own := reader{b: b.Get([]byte{'o'})}
-	epoch := max(uint32(own.number(4)), 1)
+	epoch := max(uint32(own.readUint(4)), 1)
 	var err error
 	switch c.Kind {
 	case kindAppend:
@@ -111,17 +111,17 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case kindAccept:
 		err = applyAccept(b, r, at)
 	case kindAcked:
-		for n := r.number(2); n > 0 && r.err == nil && err == nil; n-- {
-			l := getStream(b, r.stream())
-			seq := r.number(8)
-			l.delivered = max(l.delivered, min(seq, l.high))
-			if l.high > 0 {
-				err = putStream(b, l)
+		for n := r.readUint(2); n > 0 && r.err == nil && err == nil; n-- {
+			stream := getStream(b, r.stream())
+			seq := r.readUint(8)
+			stream.delivered = max(stream.delivered, min(seq, stream.high))
+			if stream.high > 0 {
+				err = putStream(b, stream)
 			}
 		}
 	case kindEpoch:
 		origin := r.text()
-		next := uint32(r.number(4))
+		next := uint32(r.readUint(4))
 		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
 	}
 	if err != nil {
@@ -132,7 +132,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 
 // readStored reads a stored record from a command, and sets the time at which this site received it.
 func readStored(r *reader, at uint64) ([]byte, error) {
-	stored := bytes.Clone(r.bytes(int(r.number(4))))
+	stored := bytes.Clone(r.bytes(int(r.readUint(4))))
 	if _, err := parseStored(stored); err != nil {
 		return nil, err
 	}
@@ -142,8 +142,8 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
-	for n := r.number(2); n > 0; n-- {
-		l := getStream(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.number(1))})
+	for n := r.readUint(2); n > 0; n-- {
+		stream := getStream(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.readUint(1))})
 		stored, err := readStored(r, at)
 		if err != nil {
 			return err
@@ -153,11 +153,11 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 			continue
 		}
 		binary.BigEndian.PutUint64(stored[offsetIngest:], at)
-		if err := addRecord(b, &l, stored); err != nil {
+		if err := addRecord(b, &stream, stored); err != nil {
 			return err
 		}
-		place := append(binary.BigEndian.AppendUint32(nil, epoch), byte(l.Class))
-		if err := b.Put(id, binary.BigEndian.AppendUint64(place, l.high)); err != nil {
+		position := append(binary.BigEndian.AppendUint32(nil, epoch), byte(stream.Class))
+		if err := b.Put(id, binary.BigEndian.AppendUint64(position, stream.high)); err != nil {
 			return err
 		}
 	}
@@ -166,13 +166,13 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	r.text() // skip the child that sent them
-	for batches := r.number(2); batches > 0 && r.err == nil; batches-- {
-		l := getStream(b, r.stream())
-		seq := r.number(8)
-		for n := r.number(2); n > 0; n, seq = n-1, seq+1 {
+	for batches := r.readUint(2); batches > 0 && r.err == nil; batches-- {
+		stream := getStream(b, r.stream())
+		seq := r.readUint(8)
+		for n := r.readUint(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
-			if err == nil && seq == l.high+1 { // other records are duplicates, or follow a gap
-				err = addRecord(b, &l, stored)
+			if err == nil && seq == stream.high+1 { // other records are duplicates, or follow a gap
+				err = addRecord(b, &stream, stored)
 			}
 			if err != nil {
 				return err
@@ -182,10 +182,10 @@ func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	return nil
 }
 
-func addRecord(b *bbolt.Bucket, l *oldStream, stored []byte) error {
-	l.high++
-	if err := b.Put(recordKey(l.Lane, l.high), stored); err != nil {
+func addRecord(b *bbolt.Bucket, stream *oldStream, stored []byte) error {
+	stream.high++
+	if err := b.Put(recordKey(stream.Lane, stream.high), stored); err != nil {
 		return err
 	}
-	return putStream(b, *l)
+	return putStream(b, *stream)
 }

@@ -138,8 +138,8 @@ func (c *converter) write(dir string) (err error) {
 		return err
 	}
 	merged := streamMerger{from: c.records()}
-	for _, l := range streams {
-		if err := merged.push(l, 1); err != nil {
+	for _, stream := range streams {
+		if err := merged.push(stream, 1); err != nil {
 			return err
 		}
 	}
@@ -178,8 +178,8 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 			return err
 		}
 	}
-	for _, l := range streams {
-		if err := c.addEpoch(journal.NewImporter(b), l.Lane); err != nil {
+	for _, stream := range streams {
+		if err := c.addEpoch(journal.NewImporter(b), stream.Lane); err != nil {
 			return err
 		}
 	}
@@ -188,18 +188,18 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 
 // addEpoch records the epoch of a stream. An epoch of another site gets this site's grant, because the parent accepts
 // no relayed records without one.
-func (c *converter) addEpoch(to journal.Importer, l journal.Lane) (err error) {
-	epoch := journal.EpochInfo{Origin: l.Origin, Epoch: l.Epoch, Life: epochID(l)}
+func (c *converter) addEpoch(to journal.Importer, stream journal.Lane) (err error) {
+	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
 	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
 	at := int64(0)
 	for _, crt := range c.cred.SiteChain() {
 		at = max(at, crt.NotBefore().UnixNano())
 	}
-	if site := c.cred.Member.Site; l.Origin != site {
+	if site := c.cred.Member.Site; stream.Origin != site {
 		grant := journal.Statement{
 			Kind: journal.Granted,
 			By:   site,
-			Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch},
+			Lane: journal.Lane{Origin: stream.Origin, Epoch: stream.Epoch},
 			Head: epoch.Life,
 			At:   at,
 		}
@@ -264,15 +264,15 @@ func (c *converter) check(tx *bbolt.Tx) error {
 	if err != nil {
 		return err
 	}
-	for _, l := range streams {
-		now, err := journal.StreamOf(b, l.Lane)
+	for _, stream := range streams {
+		converted, err := journal.StreamOf(b, stream.Lane)
 		if err != nil {
 			return err
 		}
-		if found[l.Lane] != l.high || now.Produced() != l.high || now.Delivered() != l.delivered {
+		if found[stream.Lane] != stream.high || converted.Produced() != stream.high || converted.Delivered() != stream.delivered {
 			return fmt.Errorf(
 				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
-				l.Lane, l.high, l.delivered, found[l.Lane], now.Delivered())
+				stream.Lane, stream.high, stream.delivered, found[stream.Lane], converted.Delivered())
 		}
 	}
 	return nil

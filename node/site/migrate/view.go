@@ -12,12 +12,12 @@ import (
 )
 
 // wasMigrated reports whether one of this site's records was in the ledger when the site migrated.
-func wasMigrated(l *ledger.Handle, id journal.ID) (yes bool, err error) {
+func wasMigrated(l *ledger.Handle, id journal.ID) (migrated bool, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		yes = b != nil && b.Bucket(ownIDsBucket) != nil && b.Bucket(ownIDsBucket).Get(id[:]) != nil
+		migrated = b != nil && b.Bucket(ownIDsBucket) != nil && b.Bucket(ownIDsBucket).Get(id[:]) != nil
 		return nil
 	})
-	return yes, err
+	return migrated, err
 }
 
 // streamMerger reads the records of all streams in the order in which the site received them, preserving the order
@@ -33,16 +33,16 @@ type head struct {
 	seq    uint64
 }
 
-func (m *streamMerger) push(l oldStream, seq uint64) error {
-	if seq > l.high {
+func (m *streamMerger) push(stream oldStream, seq uint64) error {
+	if seq > stream.high {
 		return nil
 	}
-	r, err := parseStored(m.from.Get(recordKey(l.Lane, seq)))
+	r, err := parseStored(m.from.Get(recordKey(stream.Lane, seq)))
 	if err != nil {
-		return fmt.Errorf("record %d of stream %s: %w", seq, l.Lane, err)
+		return fmt.Errorf("record %d of stream %s: %w", seq, stream.Lane, err)
 	}
 	at := sort.Search(len(m.heads), func(i int) bool { return m.heads[i].received >= r.received })
-	m.heads = slices.Insert(m.heads, at, head{r, l, seq})
+	m.heads = slices.Insert(m.heads, at, head{r, stream, seq})
 	return nil
 }
 
