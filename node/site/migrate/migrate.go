@@ -180,6 +180,7 @@ func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) erro
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", memberFile, err)
 	}
+	// The node's start count begins at 1, to match the converted register.
 	if err := durable.WriteFile(filepath.Join(m.work, startsFile), []byte("1"), 0o600); err != nil {
 		return err
 	}

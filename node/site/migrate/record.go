@@ -39,6 +39,7 @@ func (r *reader) readUint(bytes int) (n uint64) {
 	return n
 }
 
+// text reads a string with a one-byte length prefix.
 func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
 
 func (r *reader) stream() journal.Lane {
@@ -76,6 +77,7 @@ func parseStored(b []byte) (o oldRecord, err error) {
 	}
 	copy(o.id[:], r.bytes(len(o.id)))
 	o.at, o.ingest, o.received = int64(r.readUint(8)), int64(r.readUint(8)), int64(r.readUint(8))
+	// Skip the size.
 	r.bytes(4)
 	o.kind = r.text()
 	o.payload = r.bytes(len(b) - r.off)
@@ -125,7 +127,7 @@ func (o *oldRecord) convert() journal.Record {
 		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
 			parties = append(parties, f.raw...)
 			return
-		case 36: // level: 1 is the worst here, but the lowest in a record
+		case 36: // the level: 1 is the most severe in an alert, but the least severe in a record
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}
@@ -168,6 +170,7 @@ func eachField(b []byte, visit func(field)) error {
 		}
 		f := field{number: tag >> 3}
 		size := uint64(0)
+		// The protobuf wire types are 0 for a varint, 1 for 64 bits, 2 for length-delimited data and 5 for 32 bits.
 		switch tag & 7 {
 		case 0, 2:
 			v, varintLen := binary.Uvarint(b[n:])

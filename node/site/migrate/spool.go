@@ -229,6 +229,7 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
 		return nil
 	}
+	// Skip records that the ledger already has, and duplicates within the spool.
 	if known, err := wasMigrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
 		return err
 	}
@@ -276,6 +277,7 @@ func (d *delivery) flush(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// Early means that an earlier batch is still missing.
 	if len(answers) != 1 || answers[0].Verdict == journal.Early {
 		return fmt.Errorf("the ledger did not accept batch %d", formed.Number)
 	}

@@ -36,6 +36,7 @@ const (
 // oldStream is the progress of a stream in format 1.
 type oldStream struct {
 	journal.Lane
+	// high is the last sequence number stored, and delivered the last one that the parent acknowledged.
 	high, delivered uint64
 }
 
@@ -55,6 +56,7 @@ func getStream(b *bbolt.Bucket, stream journal.Lane) oldStream {
 
 func putStream(b *bbolt.Bucket, stream oldStream) error {
 	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, stream.high), stream.delivered)
+	// The conversion does not use the last three fields, so they are written as zeros.
 	return b.Put(streamKey(stream.Lane), append(v, make([]byte, 24)...))
 }
 
@@ -102,6 +104,7 @@ type oldTable struct{}
 // Apply implements fsm.Table. The state machine rolls back the writes of a refused command.
 func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b, r, at := tx.Bucket(), &reader{b: c.Body}, uint64(c.At.UnixNano())
+	// Read this site's current epoch, which is 1 if none is stored.
 	own := reader{b: b.Get([]byte{'o'})}
 	epoch := max(uint32(own.readUint(4)), 1)
 	var err error

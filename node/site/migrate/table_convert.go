@@ -105,7 +105,8 @@ type converter struct {
 // that has never started is treated as an empty machine and loses its vote. The register, like the starts file,
 // therefore gets one start for each voter.
 func (c *converter) convertRow(table string, key, value []byte) []byte {
-	const oneStart = "\x80\x01\x01" // field 16 of wire.Member
+	const oneStart = "\x80\x01\x01" // field 16 (starts) of wire.Member with the value 1, in protobuf encoding
+	// The register's key for a node is 'm', the purpose (2), the site, a zero byte and the node's name.
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
 	if table == schema.TableRegister && isNode &&
 		slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
@@ -186,8 +187,8 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	return nil
 }
 
-// addEpoch records the epoch of a stream. An epoch of another site gets this site's grant, because the parent accepts
-// no relayed records without one.
+// addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
+// because the parent accepts no relayed records without one.
 func (c *converter) addEpoch(to journal.Importer, stream journal.Lane) (err error) {
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
 	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
