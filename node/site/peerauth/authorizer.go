@@ -28,18 +28,18 @@ type Authorizer struct {
 	register *ledger.Handle
 	tree     *topology.Lineage
 
-	mu      sync.Mutex
-	learned NodeKeys
-	ready   bool
-	oldKeys map[identity.Site]time.Time // when an approved child last connected with a key other than its current one
+	mu             sync.Mutex
+	learned        NodeKeys
+	ready          bool
+	lastKeyRefusal map[identity.Site]time.Time // when an approved child last connected with a key other than its current one
 }
 
 // New returns the Authorizer of a node of a site, initially not ready. nodeKeys is the list that the node received when
 // it enrolled.
 func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys NodeKeys) *Authorizer {
-	d := &Authorizer{site: site, register: l, tree: tree, learned: NodeKeys{}, oldKeys: map[identity.Site]time.Time{}}
-	d.Learn(nodeKeys)
-	return d
+	a := &Authorizer{site: site, register: l, tree: tree, learned: NodeKeys{}, lastKeyRefusal: map[identity.Site]time.Time{}}
+	a.Learn(nodeKeys)
+	return a
 }
 
 // Learn adds the node keys received from a listed node of this site.
@@ -51,10 +51,10 @@ func (a *Authorizer) Learn(nodeKeys NodeKeys) {
 
 // SetReady sets whether the local register holds all decisions that the site had made when this node last found its
 // leader.
-func (a *Authorizer) SetReady(yes bool) {
+func (a *Authorizer) SetReady(ready bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.ready = yes
+	a.ready = ready
 }
 
 func (a *Authorizer) isReady() bool {
@@ -65,8 +65,8 @@ func (a *Authorizer) isReady() bool {
 
 // Admit returns nil if the peer may open a connection or stream of the given kind.
 func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
-	node := p.Role == identity.RoleNode
-	own, below := node && p.Site == a.site, node && p.Site != a.site && a.tree.Carried(a.site, p.Site)
+	isNode := p.Role == identity.RoleNode
+	own, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
 	if p.Lapsed && !own && !forRenewal {
 		return fmt.Errorf("%s has a certificate that has expired: it may ask for renewal only", p)
@@ -81,7 +81,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return a.recordKeyRefusal(p, register.CheckRenewer(a.register, p))
 		case own:
 			return a.admitNode(p)
-		case node && !p.Lapsed:
+		case isNode && !p.Lapsed:
 			return register.CheckAncestor(a.register, a.tree.Document(), a.site, p)
 		case p.Role == identity.RoleEnrolling:
 			return nil
@@ -137,7 +137,7 @@ func (a *Authorizer) recordKeyRefusal(p identity.Peer, refusal error) error {
 	if errors.Is(refusal, register.ErrOtherKey) {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		a.oldKeys[p.Site] = time.Now()
+		a.lastKeyRefusal[p.Site] = time.Now()
 	}
 	return refusal
 }
@@ -146,7 +146,7 @@ func (a *Authorizer) recordKeyRefusal(p identity.Peer, refusal error) error {
 func (a *Authorizer) LastKeyRefusal(site identity.Site) time.Time {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.oldKeys[site]
+	return a.lastKeyRefusal[site]
 }
 
 // admitNode admits a node of this site by the register or, if the register does not know its name yet, by the learned
@@ -181,7 +181,7 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	defer a.mu.Unlock()
 	nodeKeys := maps.Clone(a.learned)
 	for name, key := range nodeKeys {
-		if m, err := register.NodeKnown(a.register, a.site, name); err != nil || m || key == (gmcrypto.Fingerprint{}) {
+		if known, err := register.NodeKnown(a.register, a.site, name); err != nil || known || key == (gmcrypto.Fingerprint{}) {
 			delete(nodeKeys, name) // the register takes precedence, including for revoked nodes
 		}
 	}
