@@ -22,7 +22,8 @@ import (
 // NodeKeys maps the names of a site's nodes to their key fingerprints.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// Authorizer authorizes the peers of one node.
+// Authorizer authorizes the peers of one node. It consults the register, the replicated table of the site's nodes and
+// children.
 type Authorizer struct {
 	site     identity.Site
 	register *ledger.Handle
@@ -66,6 +67,7 @@ func (a *Authorizer) isReady() bool {
 // Admit returns nil if the peer may open a connection or stream of the given kind.
 func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	isNode := p.Role == identity.RoleNode
+	// The peer is a node of this site (own), a node of a site below, or neither.
 	own, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
 	if p.Lapsed && !own && !forRenewal {
@@ -131,8 +133,8 @@ func needsReadyNode(k link.Kind, own, below bool) bool {
 	return below
 }
 
-// recordKeyRefusal returns refusal unchanged, and records the time if the peer's key was the reason. The register
-// bounds the number of entries.
+// recordKeyRefusal returns refusal unchanged, and records the time if the peer's key was the reason. Only children in
+// the register are recorded, which bounds the map.
 func (a *Authorizer) recordKeyRefusal(p identity.Peer, refusal error) error {
 	if errors.Is(refusal, register.ErrOtherKey) {
 		a.mu.Lock()
