@@ -99,9 +99,9 @@ func keepLongest(blocks []Block) []Block {
 // parseBlocklist parses one address or prefix per line. It also returns the protected addresses that it skipped, and a
 // problem for each invalid line.
 func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, spared, problems []string) {
-	number := 0
+	lineNumber := 0
 	for line := range bytes.Lines(body) {
-		number++
+		lineNumber++
 		text, _, _ := strings.Cut(string(line), "#")
 		text = strings.TrimSpace(text)
 		if text == "" {
@@ -109,7 +109,7 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 		}
 		if words := strings.Fields(text); len(words) == 3 && words[1] == "at" {
 			if _, err := identity.ParseSite(words[2]); err != nil {
-				problems = append(problems, fmt.Sprintf("line %d: %v", number, err))
+				problems = append(problems, fmt.Sprintf("line %d: %v", lineNumber, err))
 			}
 			text = words[0]
 			if words[2] != site {
@@ -124,12 +124,12 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 		}
 		p, problem := parsePrefix(text, protected)
 		if problem != "" {
-			problems = append(problems, fmt.Sprintf("line %d: %s", number, problem))
+			problems = append(problems, fmt.Sprintf("line %d: %s", lineNumber, problem))
 			continue
 		}
 		list = append(list, Block{Prefix: p, Until: lineExpiry(line)})
 		if len(list) > PrefixesMax {
-			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", number, PrefixesMax)}
+			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", lineNumber, PrefixesMax)}
 		}
 	}
 	return list, spared, problems

@@ -180,19 +180,19 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 		}
 	}
 	slices.SortFunc(ofKind, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
-	print := fingerprint(ofKind)
+	newFingerprint := fingerprint(ofKind)
 	a.mu.Lock()
 	res, known := a.last[kind]
 	forgets := a.forgets
 	a.mu.Unlock()
-	if known && res.fingerprint == print && !res.failed && res.window.contains(a.Now()) {
+	if known && res.fingerprint == newFingerprint && !res.failed && res.window.contains(a.Now()) {
 		return res.verdicts, nil
 	}
 	fresh, err := a.applyKind(ctx, kind, ofKind)
 	if err != nil {
 		return res.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
 	}
-	fresh.fingerprint = print
+	fresh.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	fresh.failed = fresh.failed || forgets != a.forgets // built before a setting changed
@@ -249,14 +249,14 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			docs = append(docs, Document{Key: h.Key, Version: version, Body: body, Until: h.Until[version]})
 		}
 		refused := map[Key]string{}
-		var timed window
+		var validWindow window
 		for i := range docs {
 			var err error
 			docs[i].Body, err = decodeBody(docs[i].Body)
 			if err != nil {
 				refused[docs[i].Key] = err.Error()
 			} else if docs[i].hasExpiringLines() {
-				docs[i].Body = timed.dropExpired(docs[i].Body, a.Now())
+				docs[i].Body = validWindow.dropExpired(docs[i].Body, a.Now())
 			}
 		}
 		var install func(context.Context) (int, error)
@@ -265,7 +265,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 		}
 		if len(refused) == 0 {
 			res, err := a.install(ctx, heads, reasons, install)
-			res.window = timed
+			res.window = validWindow
 			before := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {
@@ -280,7 +280,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			return res, err
 		}
 		for key, reason := range refused {
-			if _, newest := reasons[key]; !newest {
+			if _, alreadyRefused := reasons[key]; !alreadyRefused {
 				reasons[key] = truncateReason(reason)
 			}
 			versionIndex[key]++

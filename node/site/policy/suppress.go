@@ -177,8 +177,8 @@ func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 	}
 }
 
-// Held counts the alerts that were suppressed since the start.
-func (su *Suppressions) Held() uint64 { return su.suppressed.Load() }
+// SuppressedCount counts the alerts that were suppressed since the start.
+func (su *Suppressions) SuppressedCount() uint64 { return su.suppressed.Load() }
 
 func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
 	all := su.inForce.Load()

@@ -33,8 +33,8 @@ detector=sigma rule="a title" entity="user:x # y"
 			t.Errorf("%+v passed: %v", a, passed)
 		}
 	}
-	if b.Held() != 2 {
-		t.Errorf("%d were counted", b.Held())
+	if b.SuppressedCount() != 2 {
+		t.Errorf("%d were counted", b.SuppressedCount())
 	}
 	for _, line := range []string{
 		"source=192.0.2.1", "detector=x rule=1 source=",

@@ -81,7 +81,7 @@ func (m *Module) openTriage() error {
 	m.Limits.Watch(limits.AlertGroups, p.Service.CacheStats)
 	m.Service = p
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
-		m.detection.Suppressions.Held)
+		m.detection.Suppressions.SuppressedCount)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)
 	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", p.acts.Shed)
 	return nil
