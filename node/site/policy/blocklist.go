@@ -75,7 +75,8 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	return func(ctx context.Context) (int, error) {
 		b.wanted.Store(int64(len(all)))
 		if len(docs) == 0 && len(all) == 0 {
-			// No list was ever issued, or all were withdrawn. An empty set must not be refused for lack of privileges.
+			// No list was ever issued, or all were withdrawn. Clearing the firewall may fail for lack of privileges,
+			// which is not an error when there is nothing to block.
 			if err := b.Enforcer.Apply(ctx, nil); err != nil {
 				return 0, nil //nolint:nilerr // an enforcer that cannot enforce enforces nothing
 			}
@@ -115,8 +116,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			if words[2] != site {
 				continue
 			}
-			// Such lines come from the decisions of many users, who could not know that an address is protected. One of
-			// them must not invalidate the others.
+			// Lines for one site ("ADDRESS at SITE") come from the triage decisions of many users, who could not know
+			// that an address is protected. Skip such a line, so that it does not invalidate the others.
 			if a, err := netip.ParseAddr(text); err == nil && slices.Contains(protected, a) {
 				spared = append(spared, text)
 				continue

@@ -61,6 +61,7 @@ func (w *window) dropExpired(body []byte, now time.Time) []byte {
 		end := lineExpiry(line)
 		switch {
 		case end.IsZero(): // no expiry: the line applies until it is withdrawn
+		// The window begins at the latest past expiry, and ends at the earliest future one.
 		case !now.Before(end):
 			line = []byte("\n")
 			if end.After(w.from) {
@@ -94,7 +95,7 @@ func (a *Applier) NextExpiry(kind string) (time.Duration, bool) {
 	w := a.last[kind].window
 	a.mu.Unlock()
 	if w.until.IsZero() {
-		return time.Minute, !w.from.IsZero() // a clock that was ahead may be corrected
+		return time.Minute, !w.from.IsZero() // lines have expired; check again, because a clock that was ahead may be corrected
 	}
 	if wait := w.until.Sub(a.Now()); wait > 0 {
 		return wait, true

@@ -71,7 +71,7 @@ type Document struct {
 	Until   time.Time // when it expires; zero: never
 }
 
-// Head lists the available versions of a document, newest first.
+// Head lists the available versions of a document, newest first. Load returns the body of a version.
 type Head struct {
 	Key
 	Versions []uint64
@@ -123,7 +123,7 @@ type result struct {
 	fingerprint string
 	verdicts    []Verdict
 	size        int
-	failed      bool // install failed: try again next time
+	failed      bool // install failed, or Forget was called: apply again next time
 	noneInForce bool // see ErrNoneInForce
 	window      window
 }
@@ -195,7 +195,7 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	fresh.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fresh.failed = fresh.failed || forgets != a.forgets // built before a setting changed
+	fresh.failed = fresh.failed || forgets != a.forgets // Forget was called meanwhile, so the result may be stale
 	a.last[kind] = fresh
 	return fresh.verdicts, nil
 }
@@ -266,6 +266,8 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 		if len(refused) == 0 {
 			res, err := a.install(ctx, heads, reasons, install)
 			res.window = validWindow
+			// Fill in the active version of each document. If install failed, the earlier versions remain in force,
+			// unless the builder reported that none does.
 			before := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {

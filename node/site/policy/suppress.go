@@ -52,6 +52,7 @@ func (s Suppression) String() string {
 	var words []string
 	for _, f := range s.settings(&until) {
 		value := *f.value
+		// Quote a value that needs escaping or contains a space.
 		if quoted := strconv.Quote(value); len(quoted) > len(value)+2 || strings.Contains(value, " ") {
 			value = quoted
 		}
@@ -177,7 +178,7 @@ func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 	}
 }
 
-// SuppressedCount counts the alerts that were suppressed since the start.
+// SuppressedCount returns the number of alerts that were suppressed since the start.
 func (su *Suppressions) SuppressedCount() uint64 { return su.suppressed.Load() }
 
 func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
@@ -189,6 +190,7 @@ func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
 	if a.SID != 0 {
 		k.rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
+	// Try each field with the alert's value and with the empty value, which matches anything.
 	for _, k.entity = range [...]string{a.Entity, ""} {
 		for _, k.source = range [...]netip.Addr{a.Src.Addr().Unmap(), {}} {
 			for _, k.target = range [...]netip.Addr{a.Dst.Addr().Unmap(), {}} {
