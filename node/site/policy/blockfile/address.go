@@ -131,9 +131,9 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is6() {
 		minBits = rangeBits6
 	}
-	wholeNetworks := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 &&
+	wholeSlash16s := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 &&
 		last.As4()[3] >= 254
-	if len(list) > 1 && !wholeNetworks && !netip.PrefixFrom(first, minBits).Contains(last) {
+	if len(list) > 1 && !wholeSlash16s && !netip.PrefixFrom(first, minBits).Contains(last) {
 		return nil, fmt.Errorf(
 			"%s and %s are too far apart for a range: write prefixes, or separate two addresses with a comma", first,
 			last)

@@ -115,20 +115,20 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 
 // convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
 func (l *listBuilder) convertLines(text []byte, isSheet bool) {
-	pairs := pairDetector{columns: isSheet}
+	pairs := pairDetector{looksTabular: isSheet}
 	glued := gluedNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
 		}
-		if isComment(line) && pairs.lines == 0 { // feeds put their headings in comments
-			pairs.columns = pairs.columns || victimWords.MatchString(line) || targetWords.MatchString(line)
+		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
+			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || targetWords.MatchString(line)
 		}
 		if entry, ok := policy.BlocklistLine(line); ok {
 			if entry {
 				l.Row()
 				l.countEntry()
-				pairs.others++
+				pairs.otherLines++
 			}
 			l.body.WriteString(line + "\n")
 			continue
@@ -148,8 +148,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		case err != nil:
 			l.AddError(place, "%v", err)
 		case e.count == 0:
-			pairs.columns = pairs.columns ||
-				pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
+			pairs.looksTabular = pairs.looksTabular ||
+				pairs.pairLines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
 			l.handleTitle(place, s)
 		default:
 			pairs.add(number, line, e)
@@ -157,7 +157,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		}
 	}
 	if pairs.ambiguous() {
-		l.AddError(listfile.Line(pairs.first),
+		l.AddError(listfile.Line(pairs.firstLine),
 			"there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
 	}
 }
@@ -202,11 +202,11 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 	if e.port {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
-	own := e.remark()
-	if strings.Count(own, ".") > 2 && valueLike.MatchString(own) {
-		l.Note(place, "an address in the remark %.40q is not blocked", own)
+	lineRemark := e.remark()
+	if strings.Count(lineRemark, ".") > 2 && valueLike.MatchString(lineRemark) {
+		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
-	remark = listfile.Remark(own + " " + remark)
+	remark = listfile.Remark(lineRemark + " " + remark)
 	if remark != "" {
 		remark = " # " + remark
 	}
@@ -235,23 +235,23 @@ func (l *listBuilder) countEntry() bool {
 
 // pairDetector detects a table of attackers and victims that has no known heading.
 type pairDetector struct {
-	first, lines, others int
+	firstLine, pairLines, otherLines int
 	// tabs, cells or a heading divide the lines, or the second addresses repeat, or only one of a pair is private
-	columns bool
-	last    netip.Prefix
+	looksTabular bool
+	lastSecond   netip.Prefix
 }
 
 func (p *pairDetector) add(number int, line string, e parsedLine) {
 	if e.count != 2 {
-		p.others++
+		p.otherLines++
 		return
 	}
 	a := e.prefixes[0]
 	b := e.prefixes[len(e.prefixes)-1]
-	p.columns = p.columns || strings.Contains(line, "\t") || b == p.last || a.Addr().IsPrivate() != b.Addr().IsPrivate()
-	p.first = cmp.Or(p.first, number)
-	p.lines = p.lines + 1
-	p.last = b
+	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond || a.Addr().IsPrivate() != b.Addr().IsPrivate()
+	p.firstLine = cmp.Or(p.firstLine, number)
+	p.pairLines = p.pairLines + 1
+	p.lastSecond = b
 }
 
-func (p *pairDetector) ambiguous() bool { return p.columns && p.lines > p.others }
+func (p *pairDetector) ambiguous() bool { return p.looksTabular && p.pairLines > p.otherLines }

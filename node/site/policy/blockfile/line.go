@@ -191,7 +191,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 		previous = r
 	}
 	word := s[:end]
-	switch number := strings.Trim(word, "0123456789") == ""; {
+	switch isNumber := strings.Trim(word, "0123456789") == ""; {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
 	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0),
@@ -199,7 +199,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 		return "", notAddressError(word)
 	case l.count == 0 && len(l.words) == 0 && labelPattern.MatchString(word):
 	case l.count > 0 && len(l.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
-	case l.count > 0 && number && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
+	case l.count > 0 && isNumber && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
 		l.count > 0 && word == "at":
 		return "", fmt.Errorf(
 			"%.20q after %s is not understood: write each address or prefix in full, and comments after #", word,

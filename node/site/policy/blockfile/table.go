@@ -116,7 +116,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		l.AddError("", "%v", err)
 		return
 	}
-	timed := false
+	hasExpiry := false
 	unknown := l.unknownColumns(t)
 	for row := range rows {
 		place := row.Place()
@@ -142,39 +142,39 @@ func (l *listBuilder) convertTable(t *table.Table) {
 			l.handleTitle(place, listfile.Cell(row, field))
 		default:
 			l.add(place, e, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
-			timed = timed || !listfile.Blank(listfile.Cell(row, "until"))
+			hasExpiry = hasExpiry || !listfile.Blank(listfile.Cell(row, "until"))
 		}
 	}
-	if timed {
+	if hasExpiry {
 		l.Note("", "entries do not expire by themselves: issue the list again, or with --until")
 	}
 }
 
 // checkUnambiguous refuses a table in which it is not clear which addresses are to be blocked.
 func (l *listBuilder) checkUnambiguous(t *table.Table) error {
-	used := map[string]bool{}
+	blockedFields := map[string]bool{}
 	for _, row := range t.Rows {
-		used[blockedField(row)] = true
+		blockedFields[blockedField(row)] = true
 	}
 	var chosen, others []string
 	for _, c := range t.Summary.Columns {
-		_, decided := l.Columns[c.Heading]
+		_, mappedByUser := l.Columns[c.Heading]
 		switch {
-		case c.Field != "" && used[c.Field] && !decided &&
+		case c.Field != "" && blockedFields[c.Field] && !mappedByUser &&
 			(victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
-		case c.Field != "" && used[c.Field]:
+		case c.Field != "" && blockedFields[c.Field]:
 			chosen = append(chosen, c.Heading)
-		case decided || !slices.ContainsFunc(c.Examples, hasAddress):
+		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
 		case c.Field == "" &&
-			(used["ip"] || used[""] || used["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) &&
+			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) &&
 			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
 			others = append(others, c.Heading)
 		}
 	}
 	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
 	switch {
-	case used[""]:
+	case blockedFields[""]:
 		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumn)
 	case len(others) > 0 && !explicit:
 		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
@@ -186,7 +186,7 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
 		if word := cmp.Or(doNotBlockWords.FindString(text),
-			victimWords.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
+			victimWords.FindString(text)); word != "" && blockedFields["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
 				skip.Row, word, chooseColumn)
 		}
