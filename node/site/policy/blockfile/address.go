@@ -73,6 +73,8 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 		if n == 0 {
 			return alone, " " + rest, false, nil // a dash before a remark
 		}
+		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows, the number may
+		// belong to a remark, so it is accepted only if a space follows it and none precedes the dash.
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
 		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() ||
 			after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
@@ -92,10 +94,12 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	if m, maskErr := netip.ParseAddr(mask); maskErr == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
 		b := m.As4()
 		value := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
+		// A wildcard mask is the inverse of a netmask.
 		if b[0] == 0 {
 			value = ^value
 		}
 		length = bits.OnesCount32(value)
+		// The mask is valid only if its ones are contiguous.
 		if bits.LeadingZeros32(^value) == length {
 			err = nil
 		}
@@ -131,6 +135,7 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is6() {
 		minBits = rangeBits6
 	}
+	// A range from x.x.0.0 (or .1) to x.x.255.255 (or .254) is clearly intended, however wide it is.
 	wholeSlash16s := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 &&
 		last.As4()[3] >= 254
 	if len(list) > 1 && !wholeSlash16s && !netip.PrefixFrom(first, minBits).Contains(last) {

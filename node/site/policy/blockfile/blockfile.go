@@ -190,6 +190,7 @@ func (l *listBuilder) handleTitle(place, s string) {
 		l.AddError(place,
 			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
 			word)
+	// The line resembles an address, or it is an ASCII line with digits that follows some entries.
 	case valueLike.MatchString(s) && strings.Count(s, ".") > 2,
 		len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
 		l.AddError(place, "%v", notAddressError(s))
@@ -236,7 +237,8 @@ func (l *listBuilder) countEntry() bool {
 // pairDetector detects a table of attackers and victims that has no known heading.
 type pairDetector struct {
 	firstLine, pairLines, otherLines int
-	// tabs, cells or a heading divide the lines, or the second addresses repeat, or only one of a pair is private
+	// looksTabular is set if tabs, cells or a heading divide the lines, the second addresses repeat, or only one
+	// address of a pair is private.
 	looksTabular bool
 	lastSecond   netip.Prefix
 }

@@ -138,6 +138,7 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 	if err != nil {
 		return "", err
 	}
+	// ASCII text may be attached to an address only if it is a slash and another address.
 	if r, _ := utf8.DecodeRuneInString(rest); r < utf8.RuneSelf && !endsEntry(rest) {
 		if _, n := addressAt(strings.TrimPrefix(rest, "/")); n == 0 || r != '/' {
 			return "", notAddressError(a.String() + s)
@@ -158,12 +159,14 @@ func notAddressError(text string) error {
 	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
 }
 
-// readAfterSemicolon reads the text after a semicolon, which either separates addresses or begins a remark.
+// readAfterSemicolon reads the text after a semicolon, which either separates addresses or begins a remark. gap is the
+// separators before the semicolon.
 func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(gap, " "):
 		return "", fmt.Errorf(`%s after " ;" may be a comment or a second entry: put # or a comma before it`, a)
+	// The semicolon is a separator if there is no address before it, or if something like an address follows.
 	case n > 0, l.count == 0,
 		valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) &&
 			!dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
@@ -182,6 +185,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 			end = i
 			break
 		}
+		// An address may directly follow a non-ASCII character, "=", or the first colon.
 		if previous >= utf8.RuneSelf || previous == '=' || previous == ':' && !strings.Contains(s[:i-1], ":") {
 			if _, n := addressAt(s[i:]); n > 0 {
 				end = i
@@ -197,8 +201,11 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0),
 		l.count == 0 && nameLike.MatchString(word):
 		return "", notAddressError(word)
+	// Skip a known label before the first address and, in the next case, a conjunction between addresses.
 	case l.count == 0 && len(l.words) == 0 && labelPattern.MatchString(word):
 	case l.count > 0 && len(l.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
+	// A bare number after an address may be an abbreviated address or a prefix length, and "at" may restrict the entry
+	// to a site. Neither is guessed.
 	case l.count > 0 && isNumber && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
 		l.count > 0 && word == "at":
 		return "", fmt.Errorf(

@@ -40,6 +40,7 @@ func addressHeadings(words ...string) (list []string) {
 	return list
 }
 
+// fields lists the columns that a block list table may have, with the headings by which each is recognized.
 func fields() []table.Field {
 	return []table.Field{
 		{
@@ -165,7 +166,10 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
 		case c.Field != "" && blockedFields[c.Field]:
 			chosen = append(chosen, c.Heading)
+		// Ignore a column that the user has mapped, or that holds no addresses.
 		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
+		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
+		// own heading reads like a label for blocking. A column of victims or targets does not compete.
 		case c.Field == "" &&
 			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) &&
 			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
@@ -174,6 +178,7 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	}
 	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
 	switch {
+	// Some row has no column that could be blocked.
 	case blockedFields[""]:
 		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumn)
 	case len(others) > 0 && !explicit:
@@ -258,6 +263,7 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	case field != "address" &&
 		(doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
 		return "the name of its sheet says that it is not to be blocked"
+	// 未 ("not yet") negates the status.
 	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
