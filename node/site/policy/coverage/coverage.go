@@ -103,7 +103,7 @@ func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	if name := in.home.overlappingMember(p); name != "" {
 		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: in.cfg.Site})
 	}
-	// the home networks of other sites are not known here
+	// The home networks of other sites are not known here, so report any private network that p overlaps.
 	if n := overlappingPrivateNetwork(p); list == nil && n.IsValid() {
 		return []api.CoveredNetwork{{Kind: "private", Network: n.String()}}
 	}
