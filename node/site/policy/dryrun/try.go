@@ -44,9 +44,9 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if err != nil {
 		return out, err
 	}
-	timed := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
-	timed.Profile(true)
-	inspectors := []pipeline.Inspector{draft, timed}
+	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
+	profiler.Profile(true)
+	inspectors := []pipeline.Inspector{draft, profiler}
 	_, before, err := ru.compileWithExplainer(r.Before)
 	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
 		inspectors = append(inspectors, before)
@@ -66,7 +66,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	out = api.Trial{Packets: src.Counters().Frames, Cut: ctx.Err() != nil, Hits: []api.TrialHit{}}
-	timed.EachCost(func(_ *signature.Meta, c signature.Cost) {
+	profiler.EachCost(func(_ *signature.Meta, c signature.Cost) {
 		out.Checks = out.Checks + c.Checks
 		out.Matches = out.Matches + c.Matches
 		out.Time = out.Time + c.Time
@@ -110,8 +110,8 @@ func decompressCapture(capture []byte) ([]byte, error) {
 
 // addHits adds and marks the hits of one rule. A hit that both versions have stays one row.
 func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
-	hits, all := e.Hits()
-	t.Cut = t.Cut || !all
+	hits, complete := e.Hits()
+	t.Cut = t.Cut || !complete
 	for _, a := range hits {
 		h := api.TrialHit{Packet: a.Packet, Src: a.Src.String(), Dest: a.Dst.String()}
 		i := slices.IndexFunc(t.Hits, func(o api.TrialHit) bool {
