@@ -19,9 +19,11 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// CostMax is the maximum total cost of a node's rule sets. docs/en/rollout.md lists the cost of known sets.
+// CostMax is the maximum total cost of a node's rule sets, in matching steps per packet; see Cost. docs/en/rollout.md
+// lists the cost of known sets.
 const CostMax = 300
 
+// newExcerptPipeline returns a pipeline for excerpts of traffic, whose flows may begin in midstream.
 func newExcerptPipeline(inspector pipeline.Inspector) *pipeline.Pipeline {
 	return pipeline.New(pipeline.Config{
 		IgnoreChecksums: true,

@@ -55,7 +55,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
 	defer cancel()
 	src := source.PcapBytes("the capture", capture)
-	// excerpts seldom begin with a handshake
+	// Accept flows in midstream, because excerpts seldom begin with a handshake.
 	cfg := pipeline.Config{
 		IgnoreChecksums: true,
 		Midstream:       true,
@@ -108,7 +108,8 @@ func decompressCapture(capture []byte) ([]byte, error) {
 	return capture, nil
 }
 
-// addHits adds and marks the hits of one rule. A hit that both versions have stays one row.
+// addHits adds the hits of one version of the rule to t, and calls mark on each. A hit that both versions have stays
+// one row. t.Cut is set if the hits are incomplete.
 func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	hits, complete := e.Hits()
 	t.Cut = t.Cut || !complete
@@ -131,6 +132,8 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	}
 }
 
+// missReason explains why a rule did not match. It returns the last step of the first attempt that has any, or else the
+// first reason why the rule did not apply.
 func missReason(x *signature.Explanation) string {
 	for _, a := range x.Attempts {
 		if n := len(a.Steps); n > 0 {
