@@ -103,8 +103,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	read, err := format.Read(files, r.Columns)
 	out.Account = read.Account
 	out.Table = read.Table
-	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
-	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice):
+	switch isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
+	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
 		// forced: sign it unconverted, and let the sites accept or refuse it
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {

@@ -81,14 +81,14 @@ func sidOf(text string) uint32 {
 
 // linesOnlyIn yields the lines of a that are not in b, each with its sid if it is a rule.
 func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
-	has := map[string]int{}
+	countInB := map[string]int{}
 	for l := range lines(kind, b) {
-		has[l.text]++
+		countInB[l.text]++
 	}
 	return func(yield func(line, uint32) bool) {
 		for l := range lines(kind, a) {
-			if has[l.text] > 0 || !l.isEntry() {
-				has[l.text]--
+			if countInB[l.text] > 0 || !l.isEntry() {
+				countInB[l.text]--
 				continue
 			}
 			var sid uint32
@@ -112,7 +112,7 @@ func compare(kind, before, after string) api.PolicyChanges {
 		Changes: []api.PolicyChange{},
 	}
 	out.Shrinks = shrinks(out.Before, out.After)
-	list := func(c api.PolicyChange, count *int) {
+	addChange := func(c api.PolicyChange, count *int) {
 		*count++
 		if len(out.Changes) < changesMax {
 			out.Changes = append(out.Changes, c)
@@ -133,11 +133,11 @@ func compare(kind, before, after string) api.PolicyChanges {
 			count = &out.Changed
 			delete(bySID, sid)
 		}
-		list(c, count)
+		addChange(c, count)
 	}
 	for _, c := range removed {
 		if c.Old != "" {
-			list(c, &out.Removed)
+			addChange(c, &out.Removed)
 		}
 	}
 	return out

@@ -67,19 +67,19 @@ func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 type changeIndex map[listEntry][]int
 
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
-	w := changeIndex{}
+	index := changeIndex{}
 	for i, c := range changes {
 		entry, ok := parseListEntry(kind, c.Old+c.New) // only changed rules have both Old and New
 		entry.site = ""
 		if ok {
-			w[entry] = append(w[entry], i)
+			index[entry] = append(index[entry], i)
 		}
 		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
 			wider := listEntry{prefix: netip.PrefixFrom(entry.prefix.Addr(), bits).Masked()}
-			w[wider] = append(w[wider], i)
+			index[wider] = append(index[wider], i)
 		}
 	}
-	return w
+	return index
 }
 
 // findIn returns the changes that a list covers, grouped by the site that the covering line is restricted to; "" means
@@ -104,9 +104,9 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		return nil
 	}
 	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
-	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(),
+	own, now, index := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(),
 		newChangeIndex(r.Kind, changes)
-	note := func(site string, by issue.Key, found map[string][]int) {
+	recordCovered := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
 			if by == own && c.Old == "" {
@@ -124,10 +124,10 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		issue.Key
 		number uint64
 	}
-	draft := w.findIn(r.Kind, text)
-	read := map[version]map[string][]int{}
+	draft := index.findIn(r.Kind, text)
+	foundByVersion := map[version]map[string][]int{}
 	for _, site := range sites {
-		note(site, own, draft)
+		recordCovered(site, own, draft)
 		all, err := e.Rollouts.Store.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now},
 			func(kind string) bool { return kind == r.Kind })
 		if err != nil {
@@ -138,14 +138,14 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 				continue
 			}
 			v := version{s.Key, s.Versions[0].GetHeader().GetVersion()}
-			if read[v] == nil {
+			if foundByVersion[v] == nil {
 				other, err := e.unexpired(s.Versions[0], now)
 				if err != nil {
 					return err
 				}
-				read[v] = w.findIn(r.Kind, other)
+				foundByVersion[v] = index.findIn(r.Kind, other)
 			}
-			note(site, s.Key, read[v])
+			recordCovered(site, s.Key, foundByVersion[v])
 		}
 	}
 	for i := range changes {

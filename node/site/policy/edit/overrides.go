@@ -273,14 +273,14 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 		changes = append(changes, c)
 	}
 	seen := map[string]bool{}
-	var last []override.Change
+	var kept []override.Change
 	for _, c := range slices.Backward(changes) {
 		if !seen[c.Subject()] {
-			seen[c.Subject()], last = true, append(last, c)
+			seen[c.Subject()], kept = true, append(kept, c)
 		}
 	}
-	slices.Reverse(last)
-	return last, nil
+	slices.Reverse(kept)
+	return kept, nil
 }
 
 // editOverrideList returns a list without the removed or replaced lines, and with the added ones at its end.
@@ -298,8 +298,8 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 	for line := range strings.Lines(text) {
 		c, err := override.ParseLine(strings.TrimPrefix(line, "\ufeff"))
 		isRemoved := false
-		for i, names := range matchers {
-			if err == nil && names(c) {
+		for i, matches := range matchers {
+			if err == nil && matches(c) {
 				found[i], isRemoved = true, true
 			}
 		}

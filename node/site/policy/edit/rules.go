@@ -51,7 +51,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 		text = strings.ToLower(text)
 		return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 	}
-	var compiled []signature.Source
+	var toCompile []signature.Source
 	for i, set := range sets {
 		r := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
 		for l := range lines(policy.KindRuleset, set.Text) {
@@ -82,14 +82,14 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 					r.Overrides = append(r.Overrides, layer.list[n])
 				}
 				out.Rules = append(out.Rules, r)
-				compiled = append(compiled, signature.Source{
-					Name: strconv.Itoa(len(compiled)),
+				toCompile = append(toCompile, signature.Source{
+					Name: strconv.Itoa(len(toCompile)),
 					Text: cmp.Or(effect.Text, text),
 				})
 			}
 		}
 	}
-	set, _ := signature.Compile(compiled, layer.options) // a refused rule is listed without a level
+	set, _ := signature.Compile(toCompile, layer.options) // a refused rule is listed without a level
 	set.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
