@@ -90,6 +90,8 @@ func decodeBody(kind string, body []byte) ([]byte, error) {
 	return text, nil
 }
 
+// convert replaces the request's body with the canonical list that its tables or loose lists describe. If they cannot
+// be converted, the reason is in out.Refusal.
 func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err error) {
 	files := make([]rulefile.File, 1)
 	if len(r.Files) > 0 {
@@ -105,7 +107,7 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	out.Table = read.Table
 	switch isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
-		// forced: sign it unconverted, and let the sites accept or refuse it
+		// The request is forced, so sign the text unconverted, and let the sites accept or refuse it.
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {
 			inputs[i].File = f

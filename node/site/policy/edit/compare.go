@@ -27,6 +27,7 @@ func (l line) isEntry() bool {
 	return text != "" && text[0] != '#'
 }
 
+// lines yields the logical lines of a document. Only in a rule set does a trailing backslash continue a line.
 func lines(kind, text string) iter.Seq[line] {
 	return func(yield func(line) bool) {
 		l, number := line{number: 1}, 1
@@ -66,6 +67,7 @@ func countEntries(kind, text string) (n int) {
 	return n
 }
 
+// shrinks reports whether half or more of the entries would be removed.
 func shrinks(before, after int) bool { return before > 0 && 2*after <= before }
 
 // sidOf returns the sid of a rule, or 0 if text is not a rule.
@@ -129,6 +131,7 @@ func compare(kind, before, after string) api.PolicyChanges {
 		count := &out.Added
 		if i, was := bySID[sid]; was && sid != 0 {
 			c.Old = removed[i].Old
+			// The rule was changed, so it is no longer listed as removed.
 			removed[i].Old = ""
 			count = &out.Changed
 			delete(bySID, sid)

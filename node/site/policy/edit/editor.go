@@ -36,7 +36,7 @@ type Editor struct {
 	Coverage func() (*coverage.Index, error)
 
 	mu    sync.Mutex
-	layer *layer // the most recently computed
+	layer *layer // the most recently computed effect of the overrides
 }
 
 // text returns the text of a version. It is empty for a body that no node can read, so that such a document has no
@@ -96,7 +96,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
-	out.Leaves, _ = e.Rollouts.DroppedSites(ctx, r) // errors in its terms are reported by the check, and by issuing
+	out.Leaves, _ = e.Rollouts.DroppedSites(ctx, r) // Leaves lists the sites that would lose the document; the check and issuing report errors in the request's terms
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
@@ -136,6 +136,7 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 		return nil, nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "%s has issued no policy %s/%s",
 			key.Issuer, key.Kind, key.Name)
 	}
+	// The list is newest first, so newer is found before older.
 	for _, d := range list {
 		h := d.GetHeader()
 		if h.GetVersion() == from || from == 0 && older == nil && newer != nil && differ(h, newer.GetHeader()) {

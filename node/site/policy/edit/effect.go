@@ -98,7 +98,8 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 }
 
 // markHeld marks the changes that have no effect at some sites, because another list there covers the same entry. It
-// considers the lists of this site and of the sites above.
+// considers the lists of this site and of the sites above. It sets HeldBy to the covering lists, and HeldAt to the
+// affected sites, or to nil if all sites are affected.
 func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
@@ -109,6 +110,7 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 	recordCovered := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
+			// The draft always covers its own additions, so it matters only for removals.
 			if by == own && c.Old == "" {
 				continue
 			}

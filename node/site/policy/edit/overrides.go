@@ -31,6 +31,7 @@ func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lin
 		issuer := identity.Site(d.Issuer)
 		for _, other := range docs {
 			if other.Issuer != d.Issuer && tree.Above(identity.Site(other.Issuer), issuer) {
+				// The rank is the number of documents from sites above the issuer.
 				rank[d.Key]++
 			}
 		}
@@ -253,7 +254,8 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		}
 	}
 	for _, c := range added {
-		// the list may be meant for other sites
+		// An added override is not in force here if the list is meant for other sites. It is then listed without
+		// counts.
 		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c)))
 	}
 	return out, err

@@ -82,6 +82,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 					r.Overrides = append(r.Overrides, layer.list[n])
 				}
 				out.Rules = append(out.Rules, r)
+				// Each listed rule is its own source, named after its index in out.Rules.
 				toCompile = append(toCompile, signature.Source{
 					Name: strconv.Itoa(len(toCompile)),
 					Text: cmp.Or(effect.Text, text),
@@ -149,7 +150,8 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 		Replaces: r.Replaces,
 		Shrink:   true,
 		Empty:    true,
-		// so that a set with two bad rules can be fixed one rule at a time
+		// Force, below, is set when a rule is switched off, so that a set with two bad rules can be fixed one rule at a
+		// time.
 		Terms: rollout.PolicyOf(d).Terms,
 		Force: r.Off,
 	})

@@ -67,7 +67,7 @@ func (e *Editor) SkipRefused(
 		return nil, nil, api.Problemf(api.CodeBadRequest,
 			"", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
 	}
-	if !utf8.Valid(body) { // gzip, or lines that are left out below
+	if !utf8.Valid(body) { // the body is gzip, or has invalid lines that are left out below
 		file, err := bodyFile(body)
 		if err != nil {
 			return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -123,6 +123,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {
 		raw, reason := text[l.start:l.end], ""
+		// Consume the refusals for all physical lines of this logical line.
 		for last := l.number +
 			strings.Count(strings.TrimSuffix(raw, "\n"),
 				"\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
