@@ -93,13 +93,13 @@ func (im *importer) importYAML(body []byte) {
 	}
 	im.Lexicon, im.Exposures = im.Lexicon.With(d.Lexicon), append(im.Exposures, d.Exposures...)
 	for _, e := range d.Websites {
-		im.Row()
+		im.CountRow()
 		im.add("website "+e.ID, e)
 	}
 }
 
 func (im *importer) importTable(t *table.Table) {
-	for row := range im.Use(t) {
+	for row := range im.ValidRows(t) {
 		e, err := entryOf(row)
 		switch {
 		case err != nil:
@@ -120,7 +120,7 @@ func (im *importer) importLines(body []byte) {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
-		im.Row()
+		im.CountRow()
 		if im.Stopped() {
 			return
 		}
@@ -254,7 +254,7 @@ func (im *importer) add(place string, e Entry) {
 		}
 		err = errors.New("the ID " + e.ID + " is that of another URL, in " + other)
 	}
-	if err == nil && im.Entry() > entriesMax {
+	if err == nil && im.CountEntry() > entriesMax {
 		err = fmt.Errorf("a policy has at most %d websites", entriesMax)
 	}
 	if err != nil {

@@ -126,7 +126,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		}
 		if entry, ok := policy.BlocklistLine(line); ok {
 			if entry {
-				l.Row()
+				l.CountRow()
 				l.countEntry()
 				pairs.otherLines++
 			}
@@ -142,7 +142,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		if glued[number] {
 			_, s, _ = strings.Cut(s, ".")
 		}
-		l.Row()
+		l.CountRow()
 		e, err := parseLine(s)
 		switch {
 		case err != nil:
@@ -227,7 +227,7 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 
 // countEntry counts an entry, and reports whether it is within the limit.
 func (l *listBuilder) countEntry() bool {
-	if !l.full && l.Entry() > policy.PrefixesMax {
+	if !l.full && l.CountEntry() > policy.PrefixesMax {
 		l.full = true
 		l.AddError("", "more than %d entries", policy.PrefixesMax)
 	}

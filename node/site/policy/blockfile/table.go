@@ -112,7 +112,7 @@ func hasAddress(text string) bool {
 }
 
 func (l *listBuilder) convertTable(t *table.Table) {
-	rows, victims := l.Use(t), victimsOf(t)
+	rows, victims := l.ValidRows(t), victimsOf(t)
 	if err := l.checkUnambiguous(t); err != nil {
 		l.AddError("", "%v", err)
 		return

@@ -113,7 +113,7 @@ func (r *Reading) Files(yield func(Source) bool) {
 }
 
 // Table reads a file as a table. If the file has no known heading, t is nil and lines is its text, or for a workbook
-// its cells as CSV. Both are nil after an error. Call Use to process the table.
+// its cells as CSV. Both are nil after an error. Call ValidRows to process the table.
 func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 	t, err := table.Read(s.Content, table.Options{
 		Fields:  r.Format.Fields,
@@ -158,8 +158,8 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	return workbook.Text(), nil
 }
 
-// Use yields the valid rows of a table, and counts all rows.
-func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
+// ValidRows yields the valid rows of a table, and counts all rows.
+func (r *Reading) ValidRows(t *table.Table) func(yield func(table.Row) bool) {
 	if r.summary == nil {
 		r.summary = &t.Summary
 	} else {
@@ -213,11 +213,11 @@ func Remark(text string) string {
 	return fmt.Sprintf("%.*s", remarkMax, strings.Join(words, " "))
 }
 
-// Row counts a line that was read.
-func (r *Reading) Row() { r.account.Rows++ }
+// CountRow counts a line that was read.
+func (r *Reading) CountRow() { r.account.Rows++ }
 
-// Entry counts an entry of the body, and returns the total.
-func (r *Reading) Entry() int {
+// CountEntry counts an entry of the body, and returns the total.
+func (r *Reading) CountEntry() int {
 	r.account.Entries++
 	return r.account.Entries
 }

@@ -119,7 +119,7 @@ func (c *calendar) table(t *table.Table) {
 		}
 	}
 	years := map[string]int{} // by sheet
-	for row := range c.Use(t) {
+	for row := range c.ValidRows(t) {
 		if _, known := years[row.Sheet]; !known {
 			years[row.Sheet] = cmp.Or(yearIn(row.Sheet), titleYear(t, row.Sheet))
 		}
@@ -223,7 +223,7 @@ func (c *calendar) lines(text []byte) {
 		if strings.HasPrefix(line, "#") || c.Stopped() {
 			continue
 		}
-		c.Row()
+		c.CountRow()
 		if !hasDate.MatchString(line) && len(c.days) == 0 {
 			c.year = cmp.Or(yearIn(line), c.year)
 			c.Skip(place, "%.40q has no date", line)
@@ -274,7 +274,7 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 				other.place)
 		case known:
 			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
-		case c.Entry() > maxRows:
+		case c.CountEntry() > maxRows:
 			c.AddError(d.place, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d
