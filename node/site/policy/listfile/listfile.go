@@ -146,7 +146,7 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 		return nil, err
 	}
 	sheets := 0
-	// only counts
+	// The scan only counts the sheets, by accepting the first row of each as its header.
 	summary, _ := workbook.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }},
 		func(table.Row) error { return nil })
 	if sheets > 1 {
