@@ -38,7 +38,7 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")
 	mandatory := f.Bool("mandatory", false, "no site may hold it")
-	fallback := f.Bool("default", false, "a nearer site's own replaces it")
+	isDefault := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
 	const want = "a kind, a name and at least one file"
 	switch err := f.ParseArgs(args, 2, -1, want); {
@@ -46,11 +46,11 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 		return r, err
 	case len(f.Args) == 2 && !r.Empty:
 		return r, command.Usagef("want %s", want)
-	case *mandatory && *fallback:
+	case *mandatory && *isDefault:
 		return r, command.Usagef("a document is --mandatory or --default, not both")
 	case *mandatory:
 		r.Terms.Binding = "mandatory"
-	case *fallback:
+	case *isDefault:
 		r.Terms.Binding = "default"
 	}
 	f.Visit(func(given *flag.Flag) {
@@ -285,18 +285,18 @@ without it the command fails when anything is untrue or stray.
 			}
 			e.Notef("nodes that answered: %d; findings: %d\n", d.Nodes, len(d.Findings))
 			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"},
-				func(x api.DriftFinding) []any {
-					return []any{x.Site, x.Node, x.Document, command.Word(x.Finding), e.Message(x.Detail)}
+				func(finding api.DriftFinding) []any {
+					return []any{finding.Site, finding.Node, finding.Document, command.Word(finding.Finding), e.Message(finding.Detail)}
 				}); err != nil {
 				return err
 			}
 			var sites []string
-			for _, x := range d.Findings {
-				if !*repair && (x.Finding == "untrue" || x.Finding == "stray") {
+			for _, finding := range d.Findings {
+				if !*repair && (finding.Finding == "untrue" || finding.Finding == "stray") {
 					return errors.New("not everything is as it was reported: try --repair")
 				}
-				if *repair && x.Finding != "unknown" {
-					sites = append(sites, x.Site)
+				if *repair && finding.Finding != "unknown" {
+					sites = append(sites, finding.Site)
 				}
 			}
 			sites = slices.Compact(sites)

@@ -213,13 +213,13 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	if err := m.checkEditable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
 	}
-	read, err := m.Editor.Unpack(ctx, &r)
+	unpacked, err := m.Editor.Unpack(ctx, &r)
 	if err != nil {
 		return api.Policy{}, err
 	}
-	if read.Refusal != "" {
+	if unpacked.Refusal != "" {
 		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s",
-			r.Kind, r.Name, read.Refusal)
+			r.Kind, r.Name, unpacked.Refusal)
 	}
 	if !r.Empty && policy.Empty(r.Body) {
 		return api.Policy{}, api.Problemf(api.CodeBadRequest,
@@ -235,9 +235,9 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	issued, err := m.rollouts.Issue(ctx, r)
-	issued.Skipped = read.Skipped
-	issued.Account = read.Account
-	issued.Table = read.Table
+	issued.Skipped = unpacked.Skipped
+	issued.Account = unpacked.Account
+	issued.Table = unpacked.Table
 	return issued, err
 }
 

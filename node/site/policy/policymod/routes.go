@@ -73,14 +73,14 @@ const RouteOverrides = api.Prefix + "/rule-overrides"
 // preview builds the policy body of a request, and compares it with the version that it would replace. Files that
 // cannot be converted are not an error here. Instead, the result describes their columns.
 func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
-	read, err := editor.Unpack(ctx, r)
-	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: read.Refusal}
-	if err == nil && read.Refusal == "" {
+	unpacked, err := editor.Unpack(ctx, r)
+	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: unpacked.Refusal}
+	if err == nil && unpacked.Refusal == "" {
 		out, err = editor.Preview(ctx, *r)
 	}
-	out.Skipped = read.Skipped
-	out.Account = read.Account
-	out.Table = read.Table
+	out.Skipped = unpacked.Skipped
+	out.Account = unpacked.Account
+	out.Table = unpacked.Table
 	return out, err
 }
 
