@@ -78,6 +78,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
+	// Most kinds are joined into one body here. These three may be tables, so their files are sent separately.
 	if !slices.Contains([]string{policy.KindBlocklist, policy.KindCalendar, policy.KindWebsites}, r.Kind) {
 		r.Body, err = joinBody(e, r.Kind, names, inputs)
 		return err
@@ -97,12 +98,13 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 
 // joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
+	// A catalog is compacted if all its inputs are plain files, not folders, archives or standard input.
 	if kind == policy.KindCatalog &&
 		!slices.ContainsFunc(inputs, func(in rulefile.Input) bool {
 			return in.Content == nil || rulefile.IsArchive(in.Content)
 		}) &&
 		!slices.Contains(names, "-") {
-		return compactCatalogBody(e, names) // this variant reports the entries that could not be read
+		return compactCatalogBody(e, names) // compactCatalogBody reports the entries that could not be read
 	}
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {

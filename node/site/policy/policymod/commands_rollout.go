@@ -53,6 +53,7 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	case *isDefault:
 		r.Terms.Binding = "default"
 	}
+	// The policy is rolled out in waves only if one of the wave flags was given.
 	f.Visit(func(given *flag.Flag) {
 		if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
 			r.Rollout = plan
@@ -292,6 +293,8 @@ without it the command fails when anything is untrue or stray.
 			}
 			var sites []string
 			for _, finding := range d.Findings {
+				// "untrue" means that a node does not run the version that it reported, and "stray" that it runs one
+				// that it should not.
 				if !*repair && (finding.Finding == "untrue" || finding.Finding == "stray") {
 					return errors.New("not everything is as it was reported: try --repair")
 				}
@@ -324,6 +327,7 @@ func policyLabelCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// --remove takes exactly one argument, and a label without sites needs --remove.
 			if *remove != (len(f.Args) == 1) {
 				return command.Usagef("want a label with its sites, or with --remove")
 			}
