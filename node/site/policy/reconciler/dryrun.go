@@ -49,11 +49,11 @@ func (mgr *Manager) CheckDraft(
 		return out, err
 	}
 	install, refused := runner.Builder.Build(after)
-	if reason, own := refused[keyOf(key)]; own {
+	if reason, draftRefused := refused[keyOf(key)]; draftRefused {
 		return refuse(reason)
 	}
 	for _, d := range after {
-		if reason, other := refused[d.Key]; other {
+		if reason, otherRefused := refused[d.Key]; otherRefused {
 			return refuse(fmt.Sprintf("it would put %s out of force: %s", d.Key, reason))
 		}
 	}
@@ -175,16 +175,16 @@ func (mgr *Manager) dryRun(
 // remove the existing one's hits.
 func attributeToExisting(before, after []string) {
 	unmatched := slices.Clone(before)
-	fresh := []int{}
+	newHits := []int{}
 	for i, name := range after {
 		if at := slices.Index(unmatched, name); at >= 0 {
 			unmatched = slices.Delete(unmatched, at, at+1)
 		} else {
-			fresh = append(fresh, i)
+			newHits = append(newHits, i)
 		}
 	}
-	for n := range min(len(unmatched), len(fresh)) {
-		after[fresh[n]] = unmatched[n]
+	for n := range min(len(unmatched), len(newHits)) {
+		after[newHits[n]] = unmatched[n]
 	}
 }
 

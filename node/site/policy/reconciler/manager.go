@@ -64,7 +64,7 @@ type Manager struct {
 
 // New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
 func New(ctx context.Context, cfg Config) *Manager {
-	k := &Manager{
+	mgr := &Manager{
 		cfg:       cfg,
 		wakes:     wakeChannels{},
 		repairs:   wakeChannels{},
@@ -73,22 +73,22 @@ func New(ctx context.Context, cfg Config) *Manager {
 		marks:     map[issue.Key]versionMark{},
 	}
 	for _, kind := range policy.Kinds() {
-		k.wakes[kind] = make(chan struct{}, 1)
-		k.repairs[kind] = make(chan struct{}, 1)
+		mgr.wakes[kind] = make(chan struct{}, 1)
+		mgr.repairs[kind] = make(chan struct{}, 1)
 	}
-	k.wakes.signalAll()
+	mgr.wakes.signalAll()
 	for again := true; again; { // repeat until no more dependencies become satisfied
 		again = false
 		for _, kind := range policy.Kinds() {
 			select {
-			case <-k.wakes[kind]:
-				k.apply(ctx, kind)
+			case <-mgr.wakes[kind]:
+				mgr.apply(ctx, kind)
 				again = true
 			default:
 			}
 		}
 	}
-	return k
+	return mgr
 }
 
 // wakeChannels holds the channels that wake the loop of each kind of policy.
@@ -134,7 +134,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 	reported := map[issue.Key]issue.Report{} // this node's last reports, as stored in the ledger
 	for ctx.Err() == nil {
 		changed := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments)
-		moved := mgr.cfg.Tree.Changed()
+		treeChanged := mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
 		var later <-chan time.Time
 		wait := clockCheckInterval
@@ -154,7 +154,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-moved:
+		case <-treeChanged:
 		case <-mgr.wakes[kind]:
 		case <-mgr.repairs[kind]:
 			clear(reported) // the stored report itself may be wrong
@@ -191,8 +191,8 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 		}
 		s.State = cmp.Or(s.State, wire.StateApplied)
 		list = append(list, outcome{s, v.InForce})
-		if met := min(max(mgr.satisfied[s.Key], v.InForce), v.Version); met != mgr.satisfied[s.Key] {
-			mgr.satisfied[s.Key] = met
+		if satisfied := min(max(mgr.satisfied[s.Key], v.InForce), v.Version); satisfied != mgr.satisfied[s.Key] {
+			mgr.satisfied[s.Key] = satisfied
 			mgr.wakes.signalAll()
 		}
 	}

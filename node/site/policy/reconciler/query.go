@@ -17,10 +17,10 @@ import (
 
 // These are the values of Query.Ask.
 const (
-	AskVitals = "vitals"
-	AskRuns   = "runs"
-	AskCheck  = "check"
-	AskRepair = "repair" // apply all policies again
+	AskVitals  = "vitals"
+	AskRunning = "runs"
+	AskCheck   = "check"
+	AskRepair  = "repair" // apply all policies again
 )
 
 // Query is the expression of a query to query.StoreNodes. Query and Reply are sent between sites, so fields may only be
@@ -85,7 +85,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 	switch q.Ask {
 	case AskVitals:
 		r.Vitals = mgr.vitals(ctx, key)
-	case AskRuns:
+	case AskRunning:
 		r.Runs, err = mgr.running(asker)
 	case AskCheck:
 		r.Check, err = mgr.check(ctx, key, q)

@@ -25,11 +25,11 @@ type Counters struct {
 // ratesSince returns the rates between an earlier reading and this one.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
 	// a reopened source restarts its counters
-	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) }
+	increase := func(now, then uint64) float64 { return float64(now - min(now, then)) }
 	span := c.At.Sub(from.At)
-	dropped := grown(c.Dropped, from.Dropped)
-	rates := &wire.Usual{Alerts: grown(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
-	if all := grown(c.Packets, from.Packets) + dropped; all >= minPackets {
+	dropped := increase(c.Dropped, from.Dropped)
+	rates := &wire.Usual{Alerts: increase(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
+	if all := increase(c.Packets, from.Packets) + dropped; all >= minPackets {
 		rates.Drops = 100 * dropped / all
 	}
 	if span >= minCPUSpan {
