@@ -102,6 +102,7 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 			Version: v.InForce,
 			Body:    policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now()),
 		}
+		// The draft replaces a default policy of the same name from a site above.
 		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
 			issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
 		before = append(before, doc)
@@ -163,6 +164,7 @@ func (mgr *Manager) dryRun(
 		out.Hits = append(out.Hits, api.DryRunHit{What: name, Before: pair[0], After: pair[1]})
 	}
 	out.Hits = MostChanged(out.Hits)
+	// Extrapolate the draft's hits from the sampled packets to all packets, and to a whole day.
 	if traffic.Span >= time.Minute {
 		perDay := uint64(float64(out.After) * float64(traffic.Seen) / float64(traffic.Kept) * 24 / traffic.Span.Hours())
 		out.PerDay = &perDay

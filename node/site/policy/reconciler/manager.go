@@ -40,7 +40,7 @@ type Config struct {
 	Fault     func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
 	NewRunner func(kind string) Runner
 	Traffic   func() recent.Traffic
-	// masks personal data, for a dry run requested by a site above
+	// Mask masks personal data, for a dry run requested by a site above.
 	Mask     func(recent.Traffic) recent.Traffic
 	Disclose func(ctx context.Context, object, what, why string) error // writes an audit entry
 	Blob     func(context.Context, blob.Ref) ([]byte, error)
@@ -163,7 +163,8 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 	}
 }
 
-// outcome is the result of applying a policy on this node.
+// outcome is the result of applying a policy on this node. The embedded Standing holds the policy's state at this site
+// and the versions that may be in force.
 type outcome struct {
 	issue.Standing
 	inForce uint64
@@ -185,6 +186,8 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	defer mgr.mu.Unlock()
 	for _, s := range all {
 		v := policy.VerdictOn(verdicts, keyOf(s.Key))
+		// A zero State means that the policy's terms allow it here, so the outcome depends on whether it could be
+		// built.
 		if s.State == 0 && !v.Applied {
 			s.State = wire.StateRefused
 			s.Reason = v.Reason
@@ -216,7 +219,7 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 	}, wanted)
 }
 
-// Heads lists the policies that should be in force.
+// Heads lists the policies that should be in force, each with the versions that may be used.
 func (mgr *Manager) Heads() ([]policy.Head, error) {
 	all, err := mgr.policyStates(policy.Known)
 	return mgr.heads(all), err

@@ -15,7 +15,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These are the values of Query.Ask.
+// These are the values of Query.Ask. They request a node's health under a policy's version, the policies that it runs,
+// a check of a draft, and a repair.
 const (
 	AskVitals  = "vitals"
 	AskRunning = "runs"
@@ -153,6 +154,7 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 		}
 		done <- err
 	}
+	// Submit the job once, since a nil channel blocks, and then wait for its result.
 	for jobs := mgr.jobs; ; {
 		select {
 		case jobs <- job:

@@ -22,9 +22,10 @@ type Counters struct {
 	Busy                     time.Duration // processor time, divided by the number of processors
 }
 
-// ratesSince returns the rates between an earlier reading and this one.
+// ratesSince returns the rates between an earlier reading and this one. wire.Usual holds any set of rates, not only the
+// baseline.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
-	// a reopened source restarts its counters
+	// A reopened source restarts its counters, so a decrease counts as zero.
 	increase := func(now, then uint64) float64 { return float64(now - min(now, then)) }
 	span := c.At.Sub(from.At)
 	dropped := increase(c.Dropped, from.Dropped)
