@@ -92,7 +92,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		delete(c.unhealthySince, key)
-		if terms.Rollout.RollBack && len(failures(progress.Readings, measureStalled)) > 0 {
+		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
 		}
@@ -105,14 +105,14 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil {
 		return true, err
 	}
-	failed := failures(readings, "")
+	failed := failuresExcept(readings, "")
 	if len(failed) == 0 {
 		delete(c.unhealthySince, key)
 	} else if c.unhealthySince[key].IsZero() {
 		c.unhealthySince[key] = time.Now()
 	}
 	switch {
-	case len(failures(readings, measureUnhealthy)) > 0 ||
+	case len(failuresExcept(readings, measureUnhealthy)) > 0 ||
 		len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
 		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,
 			"limit", failed[0].Limit, "sites", failed[0].Sites)
@@ -134,12 +134,12 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 func (svc *Service) readGate(
 	ctx context.Context, history *issue.DocumentInfo,
 ) (readings []*wire.Reading, ready bool, err error) {
-	s, err := svc.statusReader(ctx)
+	reader, err := svc.statusReader(ctx)
 	if err != nil {
 		return nil, false, err
 	}
-	s = s.withSites(slices.DeleteFunc(s.all, func(site api.TopologySite) bool { return site.ThirdParty }))
-	st, err := s.status(history)
+	reader = reader.withSites(slices.DeleteFunc(reader.all, func(site api.TopologySite) bool { return site.ThirdParty }))
+	st, err := reader.status(history)
 	if err != nil {
 		return nil, false, err
 	}
@@ -151,14 +151,14 @@ func (svc *Service) readGate(
 		nodes:    st.Nodes,
 		now:      time.Now(),
 	}
-	var open []string
+	var openSites []string
 	for _, site := range st.Sites {
 		if site.Wave <= len(g.progress.Passed)+1 {
-			g.sites, open = append(g.sites, site), append(open, site.Site)
+			g.sites, openSites = append(g.sites, site), append(openSites, site.Site)
 		}
 	}
 	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name},
-		open, queryTimeout)
+		openSites, queryTimeout)
 	if err != nil {
 		return nil, false, err
 	}

@@ -257,16 +257,16 @@ func (svc *Service) planWaves(
 	}
 	queue := svc.waveOrder(sites, canaries)
 	reached := len(canaries)
-	last := 0
+	previousShare := 0
 	for _, share := range r.Shares {
-		if share <= last || share > 100 {
+		if share <= previousShare || share > 100 {
 			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
 		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
 			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
 			queue, reached = queue[n:], reached+n
 		}
-		last = share
+		previousShare = share
 	}
 	plan.Waves = append(plan.Waves, &wire.Wave{Share: 100})
 	return plan, nil

@@ -18,21 +18,21 @@ import (
 // Drift asks every node which policies its engine and firewall hold, and compares them with the issued versions and the
 // node's reports.
 func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
-	s, err := svc.statusReader(ctx)
+	reader, err := svc.statusReader(ctx)
 	if err != nil {
 		return out, err
 	}
 	// Read the reports first, so that a node that applies a version in the meantime does not appear to have
 	// misreported.
 	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
-	if err := s.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
+	if err := reader.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
 		if policy.Known(st.Policy.Kind) {
 			statuses[history] = st
 		}
 	}); err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, s.all, queryTimeout)
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.all, queryTimeout)
 	out.Findings = []api.DriftFinding{}
 	for site, reason := range missing {
 		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})
@@ -78,22 +78,22 @@ func findDrift(
 		return n.Site == site && n.Node == node.Node && n.Version == newest
 	})
 	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
-	has := "runs no version"
+	runsText := "runs no version"
 	if runs.Version > 0 {
-		has = fmt.Sprintf("runs version %d", runs.Version)
+		runsText = fmt.Sprintf("runs version %d", runs.Version)
 	}
 	switch issued := history.Version(runs.Version); {
 	case runs.Fault != "":
 		return "untrue", fmt.Sprintf("version %d has no effect: %s", runs.Version, wire.Clip(runs.Fault))
 	case runs.Version > newest || issued != nil && !bytes.Equal(issued.Header.BodyDigest, runs.Digest):
-		return "stray", has + ", which is not one that this site knows"
+		return "stray", runsText + ", which is not one that this site knows"
 	case !targeted && runs.Version > 0 && runs.Version != issue.TermsOf(history.Newest()).Base:
-		return "stray", has + ", and is no longer meant"
+		return "stray", runsText + ", and is no longer meant"
 	case !targeted:
 	case reported.State == "applied" && runs.Version != newest, reported.State == "ended" && runs.Version > 0:
-		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, has)
+		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, runsText)
 	case runs.Version != newest && reported.State != "ended" && reported.State != "waiting":
-		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", has, newest,
+		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", runsText, newest,
 			cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
 	}
 	return "", ""

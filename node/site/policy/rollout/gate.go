@@ -46,8 +46,8 @@ func clampReading(v float64) float64 {
 	return min(max(v, 0), 1e12)
 }
 
-// failures returns the readings that are over their limits, except those of one measure.
-func failures(readings []*wire.Reading, except string) []*wire.Reading {
+// failuresExcept returns the readings that are over their limits, except those of one measure.
+func failuresExcept(readings []*wire.Reading, except string) []*wire.Reading {
 	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool {
 		return r.Value <= r.Limit || r.Measure == except
 	})
@@ -55,7 +55,7 @@ func failures(readings []*wire.Reading, except string) []*wire.Reading {
 
 // excuseFailures makes the gate ignore the failures that stopped a roll-out, for those sites and those measures only.
 func excuseFailures(p *wire.Progress) {
-	p.Excused = append(p.Excused, failures(p.Readings, "")...)
+	p.Excused = append(p.Excused, failuresExcept(p.Readings, "")...)
 	p.Readings = nil
 }
 
@@ -108,25 +108,25 @@ func (g *gate) read() (readings []*wire.Reading, ready bool) {
 	return readings, len(awaited.Sites) == 0
 }
 
-func (g *gate) countSites(measure string, holds func(api.PolicySite) bool) *wire.Reading {
+func (g *gate) countSites(measure string, matches func(api.PolicySite) bool) *wire.Reading {
 	r := &wire.Reading{Measure: measure, Limit: g.plan.Limits[measure]}
 	for _, s := range g.sites {
-		if !g.isExcused(measure, s.Site) && holds(s) {
+		if !g.isExcused(measure, s.Site) && matches(s) {
 			r.Value, r.Sites = r.Value+1, append(r.Sites, s.Site)
 		}
 	}
 	return r
 }
 
-func (g *gate) maxIncrease(measure string, of func(*wire.Usual) float64) *wire.Reading {
+func (g *gate) maxIncrease(measure string, rate func(*wire.Usual) float64) *wire.Reading {
 	worst := 0.0
 	r := g.countSites(measure, func(s api.PolicySite) bool {
-		here := 0.0
+		siteIncrease := 0.0
 		for _, v := range g.vitals(s.Site) {
-			here = max(here, clampReading(of(v.Now)-of(v.Usual)))
+			siteIncrease = max(siteIncrease, clampReading(rate(v.Now)-rate(v.Usual)))
 		}
-		worst = max(worst, here)
-		return here > g.plan.Limits[measure]
+		worst = max(worst, siteIncrease)
+		return siteIncrease > g.plan.Limits[measure]
 	})
 	r.Value = worst
 	return r
@@ -136,24 +136,24 @@ func (g *gate) maxIncrease(measure string, of func(*wire.Usual) float64) *wire.R
 // burst in the first second does not. It sums over the sites, because an attack on one site of a hundred says nothing
 // about the version.
 func (g *gate) alertRate() *wire.Reading {
-	var allSeen, allUsual []float64
+	var allSeen, allBaselines []float64
 	r := g.countSites(measureAlerts, func(s api.PolicySite) bool {
-		var seen, usual, quiet float64
+		var seen, baseline, minBaseline float64
 		for _, v := range g.vitals(s.Site) {
 			span := max(v.For, time.Duration(g.plan.Watch))
 			seen += clampReading(v.Now.GetAlerts()) * max(v.For, time.Second).Seconds()
-			usual += clampReading(v.Usual.GetAlerts()) * span.Seconds()
-			quiet = max(quiet, minBaselineAlerts*float64(span)/float64(g.plan.Watch))
+			baseline += clampReading(v.Usual.GetAlerts()) * span.Seconds()
+			minBaseline = max(minBaseline, minBaselineAlerts*float64(span)/float64(g.plan.Watch))
 		}
-		if quiet > 0 { // the site runs the version
-			allSeen, allUsual = append(allSeen, seen), append(allUsual, max(usual, quiet))
+		if minBaseline > 0 { // the site runs the version
+			allSeen, allBaselines = append(allSeen, seen), append(allBaselines, max(baseline, minBaseline))
 		}
-		return seen > g.plan.Limits[measureAlerts]*max(usual, quiet)
+		return seen > g.plan.Limits[measureAlerts]*max(baseline, minBaseline)
 	})
-	if len(allUsual) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
-		median := slices.Sorted(slices.Values(allUsual))[(len(allUsual)-1)/2]
-		r.Value = max(ratioToBaseline(allSeen, allUsual, math.Inf(1)),
-			ratioToBaseline(allSeen, allUsual, maxSiteWeight*median))
+	if len(allBaselines) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
+		median := slices.Sorted(slices.Values(allBaselines))[(len(allBaselines)-1)/2]
+		r.Value = max(ratioToBaseline(allSeen, allBaselines, math.Inf(1)),
+			ratioToBaseline(allSeen, allBaselines, maxSiteWeight*median))
 	}
 	return r
 }
@@ -188,11 +188,11 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 // pendingSites returns the sites for which the latest wave is still waiting. It does not wait for a site that is
 // offline or on hold, unless no site would then have tried the version.
 func (g *gate) pendingSites() *wire.Reading {
-	young := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
+	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
 	tried := len(g.progress.Passed)+1 == len(g.plan.Waves) || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
 		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})
 	return g.countSites(measureStalled, func(s api.PolicySite) bool {
-		return g.isInLatestWave(s) && (!tried || isPending(s.State) || slices.ContainsFunc(g.vitals(s.Site), young))
+		return g.isInLatestWave(s) && (!tried || isPending(s.State) || slices.ContainsFunc(g.vitals(s.Site), watchedTooBriefly))
 	})
 }

@@ -115,23 +115,23 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	}, sites, checkTimeout)
 	out = api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
 	for _, s := range sites {
-		one := api.SiteCheck{Site: s.Site, State: "accepts"}
+		siteCheck := api.SiteCheck{Site: s.Site, State: "accepts"}
 		if reason := missing[s.Site]; reason != "" {
-			one.State, one.Reason = "unknown", reason
+			siteCheck.State, siteCheck.Reason = "unknown", reason
 		}
 		for _, reply := range replies[s.Site] {
 			if c := reply.Check; c.State == "refuses" ||
-				c.State == "holds" && one.State == "accepts" && !draft.Terms.Mandatory {
-				one.State = c.State
-				one.Reason = wire.Clip(c.Reason)
+				c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory {
+				siteCheck.State = c.State
+				siteCheck.Reason = wire.Clip(c.Reason)
 			}
-			one.Cost = max(one.Cost, reply.Check.Cost)
-			one.DryRun = addDryRuns(one.DryRun, reply.Check.DryRun)
+			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)
+			siteCheck.DryRun = addDryRuns(siteCheck.DryRun, reply.Check.DryRun)
 		}
 		if plan := draft.Terms.Rollout; plan != nil {
-			one.Wave = issue.WaveOf(plan, identity.Site(s.Site)) + 1
+			siteCheck.Wave = issue.WaveOf(plan, identity.Site(s.Site)) + 1
 		}
-		out.Sites = append(out.Sites, one)
+		out.Sites = append(out.Sites, siteCheck)
 	}
 	return out, err
 }

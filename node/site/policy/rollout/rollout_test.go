@@ -99,7 +99,7 @@ func TestTheGate(t *testing.T) {
 		c.change(g, &g.replies["b"][0].Vitals)
 		readings, ripe := g.read()
 		got := map[bool]string{true: "passes", false: "waits"}[ripe]
-		for _, r := range failures(readings, "") {
+		for _, r := range failuresExcept(readings, "") {
 			got = fmt.Sprint(r.Measure, r.Sites)
 		}
 		if got != c.want {
@@ -107,7 +107,7 @@ func TestTheGate(t *testing.T) {
 		}
 		g.progress.Readings = readings
 		excuseFailures(g.progress)
-		if readings, _ = g.read(); len(failures(readings, "")) > 0 {
+		if readings, _ = g.read(); len(failuresExcept(readings, "")) > 0 {
 			t.Errorf("%s: it fails again after it was resumed: %v", name, readings)
 		}
 	}

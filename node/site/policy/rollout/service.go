@@ -60,13 +60,13 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 		return none, err
 	}
 	if !r.Shrink {
-		switch left, err := svc.droppedSites(ctx, draft); {
+		switch dropped, err := svc.droppedSites(ctx, draft); {
 		case err != nil:
 			return none, err
-		case len(left) > 0:
+		case len(dropped) > 0:
 			return none, api.Problemf(api.CodeShrinks,
 				`if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
-				"%s %s would no longer apply at %d of its sites, such as %s", r.Kind, r.Name, len(left), left[0])
+				"%s %s would no longer apply at %d of its sites, such as %s", r.Kind, r.Name, len(dropped), dropped[0])
 		}
 	}
 	if !r.Force {

@@ -248,37 +248,37 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
-		word := stateName(st.State)
+		state := stateName(st.State)
 		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) &&
 			s.nonReporting[st.Site] {
-			word = "unknown"
+			state = "unknown"
 		}
 		out.Nodes = append(out.Nodes, api.PolicyState{
 			Site:    st.Site,
 			Node:    st.Node,
 			Version: st.Version,
-			State:   word,
+			State:   state,
 			Reason:  st.Reason,
 			At:      timeOf(st.At),
 		})
 		// the site has moved since, and no longer reports on this policy
 		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) {
-			word = stateName(wire.StateEnded)
+			state = stateName(wire.StateEnded)
 		}
-		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
+		out.Policy.States[[]string{"pending", state, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
 	}
 	plan := issue.TermsOf(newest).Rollout
 	for _, site := range s.targetSites(newest, s.candidates(newest)) {
-		one := siteState(site, newest.Version,
+		siteStatus := siteState(site, newest.Version,
 			slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool {
 				return s.isDeparted(st.Site, st.Node)
 			}))
-		addHealth(&one, site, newest)
+		addHealth(&siteStatus, site, newest)
 		if plan != nil {
-			one.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
+			siteStatus.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
 		}
-		out.Sites = append(out.Sites, one)
-		out.Policy.Sites[one.State]++
+		out.Sites = append(out.Sites, siteStatus)
+		out.Policy.Sites[siteStatus.State]++
 	}
 	out.Notice = aheadNotice(out, s.Site.String())
 	return out, err
@@ -319,8 +319,8 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	if worst != nil {
 		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At),
 			cmp.Or(worst.InForce, out.Holds)
-		silent := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !reported[n.Name] })
-		if silent && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
+		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !reported[n.Name] })
+		if hasUnreportedNode && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
 		}
 	}
@@ -359,17 +359,17 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 // rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
 // nil if there is neither.
 func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
-	rolled := d
+	rolledOut := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
-		rolled = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress})
-		if !issue.Unfinished(rolled.Newest(), d.Progress) {
+		rolledOut = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress})
+		if !issue.Unfinished(rolledOut.Newest(), d.Progress) {
 			return nil
 		}
 	}
-	terms := issue.TermsOf(rolled.Newest())
-	progress := rolled.Current()
+	terms := issue.TermsOf(rolledOut.Newest())
+	progress := rolledOut.Current()
 	out := &api.Rollout{
-		Version:   rolled.Newest().Version,
+		Version:   rolledOut.Newest().Version,
 		Base:      terms.Base,
 		State:     "running",
 		Watch:     time.Duration(terms.Rollout.Watch),
@@ -388,11 +388,11 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 		})
 	}
 	switch {
-	case rolled != d &&
+	case rolledOut != d &&
 		(issue.TermsOf(d.Newest()).Withdrawn ||
 			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
-	case rolled != d:
+	case rolledOut != d:
 		out.State = "replaced"
 	case !issue.Unfinished(d.Newest(), progress):
 		out.State = "finished"
