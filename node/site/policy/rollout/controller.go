@@ -82,6 +82,8 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 	return waits
 }
 
+// step advances one roll-out. It reads the gate, which is the health check that a wave of sites must pass, and then
+// opens the next wave, pauses, or keeps waiting. It reports whether the roll-out needs further steps.
 func (c controller) step(ctx context.Context, key issue.Key) (running bool, err error) {
 	history, err := c.Store.DocumentInfo(key)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
@@ -92,6 +94,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		delete(c.unhealthySince, key)
+		// Roll back if any measure other than measureStalled has failed.
 		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
@@ -112,6 +115,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 		c.unhealthySince[key] = time.Now()
 	}
 	switch {
+	// measureUnhealthy fails the gate only after a grace period. Any other measure fails it at once.
 	case len(failuresExcept(readings, measureUnhealthy)) > 0 ||
 		len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
 		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,

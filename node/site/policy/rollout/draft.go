@@ -131,6 +131,8 @@ func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	return 0
 }
 
+// buildTerms converts the requested terms, which say where and when a policy applies and which other policies it needs,
+// to their signed form.
 func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
 	t := &wire.Terms{Labels: r.Labels, Mandatory: r.Binding == "mandatory", Default: r.Binding == "default"}
 	for _, name := range r.Tiers {
@@ -202,6 +204,7 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	var walk func(from issue.Key, path string) error
 	walk = func(from issue.Key, path string) error {
 		next := needs[from]
+		// Deleting the entry marks the policy as already walked.
 		delete(needs, from)
 		for _, n := range next {
 			longer := path + " needs " + n.Kind + "/" + n.Name
@@ -222,6 +225,7 @@ func (svc *Service) planWaves(
 	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
 ) (*wire.Rollout, error) {
 	plan := &wire.Rollout{
+		// The low bit keeps the ID from being zero.
 		Id:       rand.Uint64() | 1,
 		Watch:    int64(cmp.Or(r.Watch, defaultWatchPeriod)),
 		RollBack: r.OnFailure == "rollback",
@@ -262,6 +266,8 @@ func (svc *Service) planWaves(
 		if share <= previousShare || share > 100 {
 			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
+		// Shares are cumulative, so a wave gets the sites that are still needed to reach its share, rounded up. The
+		// last wave takes the rest.
 		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
 			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
 			queue, reached = queue[n:], reached+n

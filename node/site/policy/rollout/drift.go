@@ -67,7 +67,9 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 	return item
 }
 
-// findDrift compares one policy on one node with its expected state. The finding is "" if they agree.
+// findDrift compares one policy on one node with its expected state. The finding is "" if they agree. Otherwise it is
+// "untrue" if the node's report does not match the policy's real effect, "stray" if the node runs a version that it
+// should not have, or "behind" if it lacks the newest version.
 func findDrift(
 	history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply,
 ) (finding, detail string) {

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// These are the measures that a gate checks.
+// These are the measures that a gate checks. A gate is the health check that a wave of sites must pass before the next
+// wave gets the version.
 const (
 	measureAlerts  = "alerts"  // alerts of all sites that run the version, as a multiple of the baseline
 	measureDrops   = "drops"   // increase at the worst node, in per cent of its packets
@@ -46,7 +47,8 @@ func clampReading(v float64) float64 {
 	return min(max(v, 0), 1e12)
 }
 
-// failuresExcept returns the readings that are over their limits, except those of one measure.
+// failuresExcept returns the readings that are over their limits, except those of one measure. If except is "", it
+// returns all of them.
 func failuresExcept(readings []*wire.Reading, except string) []*wire.Reading {
 	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool {
 		return r.Value <= r.Limit || r.Measure == except
@@ -80,7 +82,7 @@ func (g *gate) isExcused(measure, site string) bool {
 // isInLatestWave reports whether a site belongs to the most recently opened wave.
 func (g *gate) isInLatestWave(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
 
-// vitals returns the vitals of the site's nodes that run the version.
+// vitals returns the current and baseline rates of the site's nodes that run the version.
 func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	for _, r := range g.replies[site] {
 		if r.Vitals.Version == g.version {
@@ -108,6 +110,7 @@ func (g *gate) read() (readings []*wire.Reading, ready bool) {
 	return readings, len(awaited.Sites) == 0
 }
 
+// countSites returns a reading that counts and lists the matching sites, other than those excused from the measure.
 func (g *gate) countSites(measure string, matches func(api.PolicySite) bool) *wire.Reading {
 	r := &wire.Reading{Measure: measure, Limit: g.plan.Limits[measure]}
 	for _, s := range g.sites {
@@ -118,6 +121,8 @@ func (g *gate) countSites(measure string, matches func(api.PolicySite) bool) *wi
 	return r
 }
 
+// maxIncrease returns a reading whose value is the largest increase of a rate over its baseline at any node. It lists
+// the sites that exceed the limit.
 func (g *gate) maxIncrease(measure string, rate func(*wire.Usual) float64) *wire.Reading {
 	worst := 0.0
 	r := g.countSites(measure, func(s api.PolicySite) bool {
@@ -189,6 +194,7 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 // offline or on hold, unless no site would then have tried the version.
 func (g *gate) pendingSites() *wire.Reading {
 	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
+	// The version counts as tried in the last wave, or once a site of the latest wave runs it or is excused.
 	tried := len(g.progress.Passed)+1 == len(g.plan.Waves) || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
 		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})

@@ -120,6 +120,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			siteCheck.State, siteCheck.Reason = "unknown", reason
 		}
 		for _, reply := range replies[s.Site] {
+			// A refusal by any node decides. A hold counts only if the site would otherwise accept, and the policy is
+			// not mandatory.
 			if c := reply.Check; c.State == "refuses" ||
 				c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory {
 				siteCheck.State = c.State

@@ -183,6 +183,7 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.Poli
 	if verb == "hold" || verb == "release" {
 		return svc.setHold(ctx, verb == "hold", kind, name, r)
 	}
+	// After a restore, only the sites below may have the policy. It can still be withdrawn.
 	if verb == "withdraw" && r.Version == 0 && svc.Editable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}

@@ -265,6 +265,8 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) {
 			state = stateName(wire.StateEnded)
 		}
+		// A node counts as "pending" if it reported an older version, as "ahead" if it reported a newer one, and
+		// otherwise under its state.
 		out.Policy.States[[]string{"pending", state, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
 	}
 	plan := issue.TermsOf(newest).Rollout
@@ -297,6 +299,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
+		// Holds is the version in force at the site.
 		out.Holds = max(out.Holds, s.InForce)
 		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
 			out.Holds = max(out.Holds, s.Version)
@@ -308,6 +311,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			out.Received = timeOf(s.At)
 		default:
 			reported[s.Node] = true
+			// The worst report is the one whose state comes first in order. Among equal states it is the latest.
 			if worst == nil ||
 				cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)),
 					cmp.Compare(worst.At, s.At)) < 0 {
@@ -379,6 +383,7 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"
 	}
+	// Each wave opens when the previous one passes. The zeros pad the times of waves that have not passed.
 	times := slices.Concat([]int64{terms.Rollout.Begins}, progress.Passed, make([]int64, len(terms.Rollout.Waves)))
 	for i, w := range terms.Rollout.Waves {
 		out.Waves = append(out.Waves, api.RolloutWave{
