@@ -157,11 +157,11 @@ var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url
 // Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
 // intelligence import honours.
 func Indicators(f File) ([]byte, error) {
-	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
+	errTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
 		f.Name)
 	text, _, err := document.Decode(f.Content)
 	if err != nil && IsOOXMLOrODF(f.Content) {
-		return nil, isTable
+		return nil, errTable
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Name, err)
 	}
@@ -176,7 +176,7 @@ func Indicators(f File) ([]byte, error) {
 		}
 	}
 	if rows > 1 {
-		return nil, isTable
+		return nil, errTable
 	}
 	return text, nil
 }
@@ -293,7 +293,7 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
 		}
-		some, problems := override.ParseFile(p.Name, text)
+		parsed, problems := override.ParseFile(p.Name, text)
 		if len(problems) > 0 {
 			var reasons []string
 			for _, problem := range problems {
@@ -301,7 +301,7 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 			}
 			return nil, fmt.Errorf("%s: %s", p.fullName(), policy.Reasons(reasons))
 		}
-		changes = append(changes, some...)
+		changes = append(changes, parsed...)
 	}
 	return changes, nil
 }
@@ -320,22 +320,22 @@ func joinOverrides(all []part) (body []byte, err error) {
 }
 
 func joinCatalog(all []part) ([]byte, error) {
-	known := catalog.New()
+	merged := catalog.New()
 	for _, p := range all {
-		if _, err := known.Read(bytes.NewReader(p.Content)); err != nil {
+		if _, err := merged.Read(bytes.NewReader(p.Content)); err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
 		}
 	}
 	switch {
-	case len(known.Packages) > 0 && len(all) > 1:
+	case len(merged.Packages) > 0 && len(all) > 1:
 		return nil, errors.New("a warning's package must be issued as a separate document")
-	case len(known.Packages) > 0:
-		return json.MarshalIndent(known.Packages[0], "", "  ")
-	case known.Len() == 0:
+	case len(merged.Packages) > 0:
+		return json.MarshalIndent(merged.Packages[0], "", "  ")
+	case merged.Len() == 0:
 		return nil, fmt.Errorf("%s %w vulnerability", all[0].fullName(), ErrEmpty)
 	}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	err := errors.Join(known.Write(z), z.Close())
+	err := errors.Join(merged.Write(z), z.Close())
 	return b.Bytes(), err
 }
