@@ -115,6 +115,7 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		files, err = b.unzip(f.Content)
 	case packed:
 		files, err = b.untar(r)
+	// These are the signatures of RAR, 7z, xz, zstd and bzip2.
 	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")),
 		bytes.HasPrefix(f.Content, []byte("\xfd7zXZ")),
 		bytes.HasPrefix(f.Content, []byte("\x28\xb5\x2f\xfd")), bytes.HasPrefix(f.Content, []byte("BZh9")):
@@ -172,6 +173,7 @@ func (b *unpackBudget) unzip(content []byte) (files []File, err error) {
 		if !f.Mode().IsRegular() {
 			continue
 		}
+		// Bit 0 marks an encrypted entry.
 		if f.Flags&1 != 0 {
 			return nil, errors.New("is protected by a password: pack it without one")
 		}

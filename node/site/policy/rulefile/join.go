@@ -152,6 +152,7 @@ func Files(kind string, inputs []Input) (files []File, err error) {
 	return files, err
 }
 
+// indicatorLine matches the start of a line such as "ip 203.0.113.7": a type and a value, separated by spaces or a tab.
 var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
 
 // Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
@@ -241,6 +242,7 @@ func Rules(f File) ([]byte, error) {
 // RuleText converts a file of rules to UTF-8. A rule with non-UTF-8 bytes in a pattern is left unchanged, because
 // conversion would change what it matches.
 func RuleText(content []byte) []byte {
+	// A byte order mark or an early NUL byte suggests UTF-16.
 	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) ||
 		bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
 		if text, err := decode(content); err == nil {
@@ -256,6 +258,7 @@ func RuleText(content []byte) []byte {
 	}
 	var out []byte
 	for line := range bytes.Lines(content) {
+		// Convert a line only if it is a comment, or if all its invalid bytes are in text options.
 		if !utf8.Valid(line) &&
 			(bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
 			if text, err := decode(line); err == nil {
@@ -308,7 +311,7 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 
 func joinOverrides(all []part) (body []byte, err error) {
 	changes, err := overridesOf(all)
-	// keep the file as it is, with its comments
+	// A single list in our own format is kept as it is, with its comments.
 	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" {
 		text, err := decode(all[0].Content)
 		return []byte(text), err
