@@ -138,8 +138,8 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
-		for _, way := range d.Ways(site) {
-			stations[way.Site] = d.station(way.Site)
+		for _, route := range d.Ways(site) {
+			stations[route.Site] = d.station(route.Site)
 		}
 	}
 	if len(d.notes) == 0 && (len(stations) == 0 || reflect.DeepEqual(stations, d.Stations)) {

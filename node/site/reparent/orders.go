@@ -30,7 +30,7 @@ func (d *draft) applyOrder(o topology.Order) error {
 	case topology.Move:
 		err = d.move(&p, o)
 	case topology.BackUp:
-		err = d.backUp(&p, o)
+		err = d.setBackupParent(&p, o)
 	case topology.Drain:
 		err = d.drain(&p, o)
 	case topology.Reopen:
@@ -75,12 +75,12 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	return topology.Place{Name: r.Name, Key: r.Key, Parent: identity.Site(r.Parent)}, nil
 }
 
-// checkCanCarry returns an error if the site to cannot become a parent of site.
-func (d *draft) checkCanCarry(to, site identity.Site, p *topology.Place) error {
-	switch r, own := d.bestReport(to), d.bestReport(site); {
+// checkCanBeParent returns an error if the site to cannot become a parent of site.
+func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) error {
+	switch parentReport, siteReport := d.bestReport(to), d.bestReport(site); {
 	case to == "":
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
-	case r.SiteState == nil || d.Places[to].Retired:
+	case parentReport.SiteState == nil || d.Places[to].Retired:
 		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", to)
 	case d.Carries(site, to):
 		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", to, site)
@@ -88,13 +88,13 @@ func (d *draft) checkCanCarry(to, site identity.Site, p *topology.Place) error {
 		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", to, site)
 	case d.Places[to].Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", to, site)
-	case r.Refuses != "":
-		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, r.Refuses)
-	case !r.Live:
+	case parentReport.Refuses != "":
+		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
+	case !parentReport.Live:
 		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
-	case r.Certified == 0:
+	case parentReport.Certified == 0:
 		return noTopologySupportError(to)
-	case !p.Pinned && own.SiteState != nil && own.Certified == 0:
+	case !p.Pinned && siteReport.SiteState != nil && siteReport.Certified == 0:
 		return noTopologySupportError(site)
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict,
@@ -119,7 +119,7 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		p.Key, p.Pinned = key, true
 	}
 	if o.To != p.Parent {
-		if err := d.checkCanCarry(o.To, o.Site, p); err != nil {
+		if err := d.checkCanBeParent(o.To, o.Site, p); err != nil {
 			return err
 		}
 	}
@@ -142,12 +142,12 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 	return nil
 }
 
-func (d *draft) backUp(p *topology.Place, o topology.Order) error {
+func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 	if o.To == p.Parent || o.Direct && p.Parent == d.Top {
 		return wire.Refuse(wire.CodeConflict, "%s is the parent of %s already", p.Parent, o.Site)
 	}
 	if o.To != "" || o.Direct {
-		if err := d.checkCanCarry(cmp.Or(o.To, d.Top), o.Site, p); err != nil {
+		if err := d.checkCanBeParent(cmp.Or(o.To, d.Top), o.Site, p); err != nil {
 			return err
 		}
 	}

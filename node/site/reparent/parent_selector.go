@@ -73,10 +73,10 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
 		p.selectFirstAvailable(ctx, candidates(p.ways(), current.Site, unreachable, time.Since(began) > minBackupStay))
-		if now := p.Way(); now.Site != current.Site ||
-			(now.Role == topology.Direct) != (current.Role == topology.Direct) {
-			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", now.Site,
-				"as", now.Role)
+		if chosen := p.Way(); chosen.Site != current.Site ||
+			(chosen.Role == topology.Direct) != (current.Role == topology.Direct) {
+			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", chosen.Site,
+				"as", chosen.Role)
 			return
 		}
 		var poll <-chan time.Time

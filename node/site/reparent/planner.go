@@ -48,35 +48,35 @@ const pollInterval = time.Second
 
 // Document returns this site's topology document, or one of version 0 if there is none yet.
 func (p *Planner) Document() (topology.Document, error) {
-	c, _, err := register.LoadTopology(p.Ledger)
-	if c == nil {
+	doc, _, err := register.LoadTopology(p.Ledger)
+	if doc == nil {
 		return topology.Document{Top: p.Top}, err
 	}
-	return *c, nil
+	return *doc, nil
 }
 
 // beginDraft starts the next topology document. current reports whether the stored one is signed under the current
 // root.
-func (p *Planner) beginDraft() (d *draft, current bool, err error) {
-	held, signed, err := register.LoadTopology(p.Ledger)
+func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
+	stored, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {
 		return nil, false, err
 	}
 	reports, err := register.Reports(p.Ledger, p.Site)
-	return newDraft(held, p.Self(), reports,
-		time.Now()), held != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
+	return newDraft(stored, p.Self(), reports,
+		time.Now()), stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
 }
 
-func (p *Planner) publish(ctx context.Context, c *topology.Document) error {
-	if c == nil {
+func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
+	if doc == nil {
 		return nil
 	}
-	signed, err := register.SignTopology(c, p.Signer)
+	signed, err := register.SignTopology(doc, p.Signer)
 	if err == nil {
 		err = p.Register.CommitTopology(ctx, signed)
 	}
 	if err == nil {
-		p.Logger.Info("the topology document has changed", "version", c.Version, "change", c.Note)
+		p.Logger.Info("the topology document has changed", "version", doc.Version, "change", doc.Note)
 		p.Settle(ctx)
 	}
 	return err
@@ -91,8 +91,8 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.Settle(ctx)
-	d, current, err := p.beginDraft()
-	if err == nil && !current && !o.Force {
+	d, signedByCurrentRoot, err := p.beginDraft()
+	if err == nil && !signedByCurrentRoot && !o.Force {
 		err = d.checkNoneAhead()
 	}
 	if err == nil {
@@ -112,8 +112,8 @@ func (p *Planner) Check() error {
 	if p.Site != p.Top {
 		return nil
 	}
-	d, current, err := p.beginDraft()
-	if err != nil || current {
+	d, signedByCurrentRoot, err := p.beginDraft()
+	if err != nil || signedByCurrentRoot {
 		return err
 	}
 	return d.checkNoneAhead()
@@ -134,17 +134,17 @@ func (p *Planner) Run(ctx context.Context) error {
 }
 
 func (p *Planner) step(ctx context.Context) error {
-	if c, err := p.Document(); err != nil || c.Version == 0 || !p.IsLeader() {
+	if doc, err := p.Document(); err != nil || doc.Version == 0 || !p.IsLeader() {
 		return err
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	d, current, err := p.beginDraft()
+	d, signedByCurrentRoot, err := p.beginDraft()
 	if err != nil {
 		return err
 	}
-	if !current { // a document signed under the new root overrides all others, so it must be the newest
-		if heard, err := p.ChildrenReported(); !heard || d.checkNoneAhead() != nil {
+	if !signedByCurrentRoot { // a document signed under the new root overrides all others, so it must be the newest
+		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
 			return err
 		}
 		d.notef("signed by the new root")
@@ -180,18 +180,18 @@ func (p *Planner) Import(ctx context.Context, text string) (topology.Document, e
 	if err != nil {
 		return topology.Document{}, err
 	}
-	c, _, err := register.VerifyTopology(signed, p.Roots, time.Now())
+	doc, _, err := register.VerifyTopology(signed, p.Roots, time.Now())
 	if err != nil {
 		return topology.Document{}, err
 	}
-	held, err := p.Document()
+	stored, err := p.Document()
 	switch {
 	case err != nil:
-	case p.Site == p.Top && c.Version > held.Version:
-		c.Version, c.Note = c.Version+1, fmt.Sprintf("chart %d is taken back from below", c.Version)
-		err = p.publish(ctx, c)
+	case p.Site == p.Top && doc.Version > stored.Version:
+		doc.Version, doc.Note = doc.Version+1, fmt.Sprintf("chart %d is taken back from below", doc.Version)
+		err = p.publish(ctx, doc)
 	default:
 		err = p.Register.CommitTopology(ctx, signed)
 	}
-	return *c, err
+	return *doc, err
 }
