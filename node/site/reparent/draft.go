@@ -78,7 +78,8 @@ func (d *draft) children(site identity.Site) []identity.Site {
 	})
 }
 
-// hasCurrentTopology reports whether a site has reported that it uses the current topology document.
+// hasCurrentTopology reports whether a site has reported that it uses the current topology document. The wire field
+// Chart holds the version of the document that a site uses.
 func (d *draft) hasCurrentTopology(site identity.Site) bool {
 	return site == d.Top || d.bestReport(site).GetChart() == d.baseVersion
 }
@@ -103,16 +104,20 @@ func (d *draft) checkNoneAhead() error {
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		p := d.Places[site]
+		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site returns only if its
+		// parent reports a new key.
 		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned &&
 			!bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
 			p.Key, p.Retired = key, false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
 		}
 		switch {
+		// The site has connected to its next parent, so the handover begins.
 		case p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next) && d.reportFrom(site, p.Next).Live:
 			p.Former, progressed = p.Parent, true
 			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
+		// Both parents know of the move, and the former one has forwarded all of the site's records.
 		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
 			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
@@ -150,6 +155,8 @@ func (d *draft) finish() *topology.Document {
 	return &d.Document
 }
 
+// station returns the key and addresses at which a site accepts children. It keeps the previous ones if no report lists
+// the site's nodes.
 func (d *draft) station(site identity.Site) topology.Station {
 	r := d.reportFrom(site, d.parentOf(site))
 	if len(r.GetNodes()) == 0 {

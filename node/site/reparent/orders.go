@@ -41,6 +41,7 @@ func (d *draft) applyOrder(o topology.Order) error {
 	default:
 		err = wire.Refuse(wire.CodeMalformed, "%.20q is no order", o.Verb)
 	}
+	// Past accumulates every site that has been a carrier, meaning one through which this site's records may travel.
 	p.Past = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers()))))
 	p.Since = d.now
 	d.Places[o.Site] = p
@@ -67,7 +68,7 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	case p.Parent != "":
 		return p, nil
 	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force:
-		// its parent is gone, or does not report it
+		// The site's parent is gone or does not report it, so the operator has supplied its key.
 		return topology.Place{Parent: d.Top}, nil
 	case r.SiteState == nil:
 		return p, wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", o.Site)
@@ -92,6 +93,7 @@ func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) erro
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
 	case !parentReport.Live:
 		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
+	// Certified is zero for a site that has not reported support for topology documents.
 	case parentReport.Certified == 0:
 		return noTopologySupportError(to)
 	case !p.Pinned && siteReport.SiteState != nil && siteReport.Certified == 0:
@@ -161,6 +163,8 @@ func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 	return nil
 }
 
+// drain stops a site from accepting children, and moves its children to o.To. Children that are already moving
+// elsewhere are left alone, unless the order is forced.
 func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	if o.To == o.Site {
 		return wire.Refuse(wire.CodeForbidden, "%s cannot be drained into itself", o.Site)

@@ -14,10 +14,12 @@ import (
 )
 
 const (
-	// without an answer; longer than a leader election at the parent
+	// unreachableAfter is how long the parent may leave heartbeats unanswered. It is longer than a leader election
+	// there.
 	unreachableAfter = wire.HeartbeatLost + time.Second
 	probeTimeout     = 4 * time.Second
-	// every switch costs a pass through the journal, and a recovered parent may fail again
+	// minBackupStay is how long the uplink stays with a less preferred site before it switches back. Every switch costs
+	// a pass through the journal, and a recovered parent may fail again.
 	minBackupStay = 30 * time.Second
 )
 
@@ -35,6 +37,8 @@ type ParentSelector struct {
 	moveError string
 }
 
+// ways returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is the
+// parent at which this site enrolled.
 func (p *ParentSelector) ways() []topology.Way {
 	if ways := p.Tree.Document().Ways(p.Site); len(ways) > 0 {
 		return ways

@@ -27,7 +27,7 @@ type Planner struct {
 	Roots     register.Trust // also trusts earlier roots
 	Self      func() *wire.SiteState
 	IsLeader  func() bool
-	// reports whether the children have had time to report since this node started
+	// ChildrenReported reports whether the children have had time to report since this node started.
 	ChildrenReported func() (bool, error)
 	Settle           func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
@@ -55,8 +55,8 @@ func (p *Planner) Document() (topology.Document, error) {
 	return *doc, nil
 }
 
-// beginDraft starts the next topology document. current reports whether the stored one is signed under the current
-// root.
+// beginDraft starts the next topology document. signedByCurrentRoot reports whether the stored one is signed under the
+// current root certificate.
 func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
 	stored, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {

@@ -62,6 +62,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
 	p := doc.Place(site)
+	// The wire field Chart is the version of the topology document, and Trouble is why a move has not happened.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),
