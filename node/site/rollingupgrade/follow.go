@@ -94,11 +94,11 @@ func (f *Follower) Run(ctx context.Context) error {
 
 // step performs the next action, and returns the delay before the next step. 0 means to wait for the next order.
 func (f *Follower) step(ctx context.Context) (time.Duration, error) {
-	s, err := f.Dir.State()
+	state, err := f.Dir.State()
 	if err != nil {
 		return 0, err
 	}
-	if err := f.refreshInstallation(s); err != nil {
+	if err := f.refreshInstallation(state); err != nil {
 		return 0, err
 	}
 	o, err := f.Site.StoredOrder()
@@ -112,7 +112,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if overtaken {
 		return 0, f.Site.ReportStage(ctx, o, Done, overtakenDetail(f.Version))
 	}
-	if stage, detail := f.finalStage(o, s); stage != "" {
+	if stage, detail := f.finalStage(o, state); stage != "" {
 		return 0, f.Site.ReportStage(ctx, o, stage, detail)
 	}
 	if f.stagedFor != o.ID {
@@ -153,18 +153,18 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 }
 
 // finalStage returns the final stage of an order that needs no more work, or "" if work remains.
-func (f *Follower) finalStage(o *StoredOrder, s upgrade.State) (stage, detail string) {
+func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detail string) {
 	_, hasBundle := o.Bundles[runtime.GOARCH]
-	installed := f.installedVersion(s)
+	installed := f.installedVersion(state)
 	direction := release.Compare(o.Version, f.Version)
 	switch {
 	case len(o.Bundles) == 0, direction == release.Same:
 		return Done, runsPrefix + f.Version
-	case o.ID == s.Order && s.Failure == "":
+	case o.ID == state.Order && state.Failure == "":
 		return Done, overtakenDetail(f.Version)
-	case o.ID == s.Order:
-		return Failed, fmt.Sprintf("back on %s: %s", f.Version, s.Failure)
-	case o.ID < s.Order && s.Order > o.outranked && time.Until(time.Unix(0, s.Order)) < maxClockSkew:
+	case o.ID == state.Order:
+		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
+	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
 	case !o.Older && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix

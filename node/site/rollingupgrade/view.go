@@ -63,11 +63,11 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 				header:   h,
 				received: doc.GetReceived(),
 			}
-			var read document
-			if json.Unmarshal(body, &read) != nil {
+			var decoded document
+			if json.Unmarshal(body, &decoded) != nil {
 				continue
 			}
-			o.Order, o.after = read.Order, read.After
+			o.Order, o.after = decoded.Order, decoded.After
 			if wanted(o) {
 				found = append(found, o)
 			}
