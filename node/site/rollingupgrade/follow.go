@@ -30,7 +30,7 @@ type Site interface {
 	StoredOrder() (*StoredOrder, error)
 	// OrderIDs returns the ID of each order in the ledger, by issuer.
 	OrderIDs() (map[string]int64, error)
-	// Changed returns a channel that is closed when the result of CurrentOrder may have changed.
+	// Changed returns a channel that is closed when the result of StoredOrder may have changed.
 	Changed() <-chan struct{}
 	// Nodes returns the progress of the site's own nodes, as committed by its quorum.
 	Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error)
@@ -122,10 +122,11 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	// this replica had not yet seen the cancellation
+	// Nodes has brought this replica up to date, so check that the order was not cancelled or replaced meanwhile.
 	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID {
 		return pollInterval, err
 	}
+	// It is not this node's turn. The polling interval grows with the time already spent waiting.
 	if reason := waitReason(f.Node, nodes); reason != "" {
 		return min(max(time.Since(f.stagedAt)/50, pollInterval),
 			maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
@@ -160,10 +161,13 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	switch {
 	case len(o.Bundles) == 0, direction == release.Same:
 		return Done, runsPrefix + f.Version
+	// This order was carried out here, and another program has been installed since.
 	case o.ID == state.Order && state.Failure == "":
 		return Done, overtakenDetail(f.Version)
 	case o.ID == state.Order:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
+	// A later order has been carried out. It does not count if this order overrides it, or if it is dated implausibly
+	// far ahead.
 	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
 	case !o.Older && direction == release.Older:
@@ -229,6 +233,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	for time.Since(began) < t.Within {
 		for _, c := range f.Health(ctx) {
 			before, known := t.Before[c.Name]
+			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
 			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
 				healthySince = time.Now()
 				reason = c.Name + ": " + c.Detail

@@ -36,6 +36,7 @@ type Terms struct {
 	Below  bool          `json:"below,omitempty" doc:"also the sites below"`
 	Older  bool          `json:"older,omitempty" doc:"also on nodes that run a newer version, or one that cannot be compared"`
 	Settle time.Duration `json:"settle_ns" doc:"how long a node must be healthy without a break"`
+	// Within is how long the new version has to become healthy before the node rolls back.
 	Within time.Duration `json:"within_ns" doc:"after this it goes back"`
 }
 
@@ -79,6 +80,7 @@ func waitReason(self string, site []Progress) string {
 		case p.Node == self:
 		case !p.Alive && p.Stage != Trying:
 			return "waits for " + p.Node + ", which is down"
+		// Nodes take turns in the order of their names. Earlier ones must be done, and later ones at least ready.
 		case p.Stage != Done && (p.Stage != Ready || p.Node < self):
 			return "waits for " + p.Node
 		}

@@ -9,8 +9,9 @@ import (
 	"fengsui/deploy/upgrade"
 )
 
-// A node reports an overtaken order as done, because earlier releases would wait forever on a stage that they do not
-// know. Its detail begins with the running version, as in every release.
+// An order is overtaken on a node whose program was installed after the order was issued. The node reports such an
+// order as done, because earlier releases would wait forever on a stage that they do not know. Its detail begins with
+// the running version, as in every release.
 const (
 	runsPrefix  = "runs "
 	newerSuffix = ", which is newer"
@@ -40,7 +41,7 @@ func (f *Follower) installedVersion(s upgrade.State) string {
 	return f.Version
 }
 
-// refreshInstallation makes sure that the machine's record is loaded and plausible.
+// refreshInstallation loads the record of when this machine's program was installed, and corrects a time in the future.
 func (f *Follower) refreshInstallation(s upgrade.State) error {
 	if f.installation == nil {
 		if err := f.loadInstallation(s); err != nil {

@@ -10,6 +10,7 @@ import (
 // selectOrder returns the order that applies, given at most one per issuer, or nil if there is none. That is the order
 // of the highest site, unless a lower site issued its own while knowing of it.
 func selectOrder(orders []*StoredOrder) (found *StoredOrder) {
+	// A higher site has a shorter prefix, so it sorts first.
 	slices.SortFunc(orders, func(a, b *StoredOrder) int {
 		return cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix()))
 	})
