@@ -44,7 +44,7 @@ func (m *Module) open(h *module.Host) error {
 	}
 	releases, err := m.svc.Dir.State()
 	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil) // the follower reports the error
-	// this start is counted later, when the node has joined its cluster
+	// Starts does not include this start yet. It is counted when the node has joined its cluster.
 	starts, err := m.Cred.Starts()
 	if err != nil {
 		return err
@@ -144,6 +144,7 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 // trialHealth returns the checks that decide the trial of a new version: it must keep up with its site, and pass the
 // health checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
+	// Leave out the checks that depend on circumstances rather than on the program.
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
 		return slices.Contains([]string{
 			"backup", "clock", "clock jump", "topology", "sites",
