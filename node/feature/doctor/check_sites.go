@@ -38,7 +38,7 @@ func (f *facts) childSiteFindings() []api.Finding {
 			below.CannotBlock, blocking, api.Missing, "封禁名单未生效", "block lists not in force"),
 		checkSites(newFinding("sites-keys", "下级密钥", "Keys below").metIf(true, "无下级等待更换密钥",
 			"no site below waits for a new key"),
-			below.KeysWait, func(p api.SiteProblem) bool { return p.ID == sitehealth.Keys }, api.Missing, "等待更换密钥",
+			below.KeysNotReplaced, func(p api.SiteProblem) bool { return p.ID == sitehealth.Keys }, api.Missing, "等待更换密钥",
 			"waiting for a new key"),
 		checkSites(newFinding("sites-known", "下级健康上报", "Reports from below").metIf(true, "%d 个下级均正常上报",
 			"all %d sites below report their health", below.Count),

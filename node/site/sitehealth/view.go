@@ -130,8 +130,8 @@ func AtLevel(levels ...string) func(api.SiteProblem) bool {
 
 // Below groups the sites below a site by their problems. A site may be in several lists.
 type Below struct {
-	Count                                        int
-	Stuck, Blind, CannotBlock, KeysWait, Unknown []api.TopologySite
+	Count                                               int
+	Stuck, Blind, CannotBlock, KeysNotReplaced, Unknown []api.TopologySite
 	// numbers of sites that have a data source, and that enforce block lists
 	Sensing, Blocking int
 }
@@ -144,14 +144,14 @@ func Survey(tree api.TopologySite) (b Below) {
 		}
 		h := s.Health
 		b.Count++
-		for list, is := range map[*[]api.TopologySite]bool{
-			&b.Stuck:       h.State == api.SiteStuck,
-			&b.Blind:       !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
-			&b.CannotBlock: HasProblem(h, BlockLists, Firewall),
-			&b.KeysWait:    HasProblem(h, Keys),
-			&b.Unknown:     h.State == api.SiteUnknown,
+		for list, matches := range map[*[]api.TopologySite]bool{
+			&b.Stuck:           h.State == api.SiteStuck,
+			&b.Blind:           !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
+			&b.CannotBlock:     HasProblem(h, BlockLists, Firewall),
+			&b.KeysNotReplaced: HasProblem(h, Keys),
+			&b.Unknown:         h.State == api.SiteUnknown,
 		} {
-			if is {
+			if matches {
 				*list = append(*list, s)
 			}
 		}

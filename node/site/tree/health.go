@@ -160,7 +160,7 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	}
 	add("stuck", telemetry.Degraded, below.Stuck, sitehealth.AtLevel(api.SiteStuck))
 	add("cannot block", telemetry.Degraded, below.CannotBlock, nil)
-	add("site key not replaced yet (see: fengsui site list)", telemetry.Degraded, below.KeysWait, nil)
+	add("site key not replaced yet (see: fengsui site list)", telemetry.Degraded, below.KeysNotReplaced, nil)
 	add("blind", telemetry.OK, below.Blind, nil)
 	add("unknown", telemetry.OK, below.Unknown, nil)
 	return state, strings.Join(parts, "; ")
