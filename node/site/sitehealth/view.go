@@ -132,7 +132,7 @@ func AtLevel(levels ...string) func(api.SiteProblem) bool {
 type Below struct {
 	Count                                               int
 	Stuck, Blind, CannotBlock, KeysNotReplaced, Unknown []api.TopologySite
-	// numbers of sites that have a data source, and that enforce block lists
+	// Sensing counts the sites that have a data source, and Blocking those that enforce block lists.
 	Sensing, Blocking int
 }
 
@@ -144,6 +144,7 @@ func Survey(tree api.TopologySite) (b Below) {
 		}
 		h := s.Health
 		b.Count++
+		// Each list is paired with the condition under which the site belongs in it.
 		for list, matches := range map[*[]api.TopologySite]bool{
 			&b.Stuck:           h.State == api.SiteStuck,
 			&b.Blind:           !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
