@@ -62,9 +62,9 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 	}
 }
 
-// orStall returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a follower
+// orLeaderDiskFull returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a follower
 // learns that its leader's disk is full.
-func orStall(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
+func orLeaderDiskFull(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
 	if ro == nil && in.Waiting && in.Stall != nil && errors.Is(in.Stall.Err, cluster.ErrLowSpace) {
 		return diskFull(in.Stall.Since)
 	}
@@ -76,13 +76,13 @@ func (m *Module) Refusal() *ledger.ReadOnly {
 	if since, low := m.Cluster.LowSpace(); low {
 		return diskFull(since)
 	}
-	return orStall(m.Cluster.ReadOnly(), m.Intake.Stats())
+	return orLeaderDiskFull(m.Cluster.ReadOnly(), m.Intake.Stats())
 }
 
 // DescribeReadOnly explains why the ledger accepts no writes from this node, since when, and what to do. It returns ""
 // if the ledger is writable.
 func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
-	ro = orStall(ro, in)
+	ro = orLeaderDiskFull(ro, in)
 	if ro == nil {
 		return ""
 	}
@@ -118,7 +118,7 @@ func (m *Module) checkIntake(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func (m *Module) countStorage() {
+func (m *Module) registerMetrics() {
 	m.Counter("fengsui_intake_committed_total", "Records the ledger has taken.", func() uint64 {
 		return m.Intake.Stats().Committed
 	})

@@ -63,7 +63,7 @@ func (m *Module) open(h *module.Host) error {
 			Why:     "it proposes",
 		},
 	)
-	m.countStorage()
+	m.registerMetrics()
 	m.Health.Add("ledger", m.checkLedger)
 	m.Health.Add("history", m.checkHistory)
 	m.Health.Add("intake", m.checkIntake)
