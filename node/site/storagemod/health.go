@@ -62,8 +62,8 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 	}
 }
 
-// orLeaderDiskFull returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a follower
-// learns that its leader's disk is full.
+// orLeaderDiskFull returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a
+// follower learns that its leader's disk is full.
 func orLeaderDiskFull(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
 	if ro == nil && in.Waiting && in.Stall != nil && errors.Is(in.Stall.Err, cluster.ErrLowSpace) {
 		return diskFull(in.Stall.Since)

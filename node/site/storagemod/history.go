@@ -28,8 +28,8 @@ const (
 	defaultQuotaPercent = 70
 )
 
-// openHistory opens the archive, serves it to the site's other nodes, and creates the archiver that moves closed runs
-// into it.
+// openHistory opens the archive, serves it to the site's other nodes, and creates the archiver. The archiver moves
+// closed runs, which are finished sequences of records, from the ledger's state into archive segments.
 func (m *Module) openHistory() (err error) {
 	m.Codec, err = journal.NewCodec()
 	if err != nil {

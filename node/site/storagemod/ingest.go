@@ -62,6 +62,7 @@ func (m *Module) openOldSpool() error {
 	return nil
 }
 
+// openObservations opens the observation store. Its file, metrics and health check use the name "shelves".
 func (m *Module) openObservations() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
 		Site:       m.Site,
