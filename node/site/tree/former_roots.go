@@ -29,9 +29,9 @@ const (
 // verifiable. Child and parent exchange them as one JSON list each way. Each side is trusted for its own code and those
 // below, for which it could issue certificates anyway.
 type formerRoots struct {
-	t    *Tree
-	docs *docstore.Store
-	all  *docstore.Collection[*formerDocument]
+	t          *Tree
+	docs       *docstore.Store
+	collection *docstore.Collection[*formerDocument]
 }
 
 type formerDocument struct {
@@ -41,7 +41,7 @@ type formerDocument struct {
 
 func (t *Tree) openFormerRoots() {
 	docs := t.Documents()
-	t.former = &formerRoots{t: t, docs: docs, all: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax)}
+	t.former = &formerRoots{t: t, docs: docs, collection: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax)}
 	t.Replicate(link.KindFormer, t.former.serve, t.former.uplink)
 	if err := t.former.load(); err != nil { // run retries
 		t.Log.Warn("the former roots cannot be read", "error", err)
@@ -57,7 +57,7 @@ func (f *formerRoots) own() []enrol.FormerRoots {
 
 // list returns the former roots in the ledger whose site want selects.
 func (f *formerRoots) list(want func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
-	all, err := f.all.All()
+	all, err := f.collection.All()
 	for _, d := range all {
 		if want(d.Site) {
 			list = append(list, d.FormerRoots)
@@ -82,7 +82,7 @@ func (f *formerRoots) load() error {
 // run reloads the former roots whenever they change in the ledger, until ctx ends.
 func (f *formerRoots) run(ctx context.Context) error {
 	for {
-		changed := f.all.Watch()
+		changed := f.collection.Watch()
 		if err := f.load(); err != nil {
 			f.t.Log.Warn("the former roots cannot be read", "error", err)
 		}
@@ -104,7 +104,7 @@ func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enro
 			return fmt.Errorf("%s reports the former roots of %s, which is not below it", from, r.Site)
 		}
 		id := gmcrypto.Fingerprint(gmcrypto.SM3([]byte(r.Site), []byte(r.Roots))).String()
-		if _, err := f.all.Get(id); err == nil {
+		if _, err := f.collection.Get(id); err == nil {
 			continue
 		}
 		stored, err := f.list(from.Contains)
@@ -117,7 +117,7 @@ func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enro
 		r.Until = r.Until.UTC()
 		doc := &formerDocument{Head: docstore.Head{ID: id}, FormerRoots: r}
 		if err := f.docs.Commit(ctx, "former root of "+r.Site.String(),
-			"accepted for signatures until "+r.Until.Format(time.RFC3339), f.all.Put(doc)); err != nil {
+			"accepted for signatures until "+r.Until.Format(time.RFC3339), f.collection.Put(doc)); err != nil {
 			return err
 		}
 	}
@@ -148,7 +148,7 @@ func (f *formerRoots) uplink(
 ) error {
 	retry := task.Backoff{First: time.Second, Max: 10 * time.Minute}
 	for ctx.Err() == nil {
-		changed := f.all.Watch()
+		changed := f.collection.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
 			// an earlier release does not support this
 			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err)

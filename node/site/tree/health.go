@@ -32,9 +32,9 @@ const (
 
 // healthSample is an encoded health report with its time.
 type healthSample struct {
-	at      time.Time
-	encoded []byte
-	stuck   bool
+	at          time.Time
+	encoded     []byte
+	ledgerStuck bool
 }
 
 // healthReports holds the latest health of this node and of its site.
@@ -128,7 +128,7 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 
 // addHealth adds to a summary the health data that exists only in this node's memory.
 func (t *Tree) addHealth(sum *wire.Summary) {
-	if t.health.node.Load().ifFresh().stuck {
+	if t.health.node.Load().ifFresh().ledgerStuck {
 		t.Register.Refresh(sum)
 	}
 	for _, s := range sum.Sites[1:] {
@@ -152,10 +152,10 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	below := sitehealth.Survey(view)
 	state := telemetry.OK
 	var parts []string
-	add := func(label string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
+	add := func(label string, severity telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
 			parts = append(parts, label+": "+sitehealth.ListSites(sites, wanted).EN)
-			state = max(state, is)
+			state = max(state, severity)
 		}
 	}
 	add("stuck", telemetry.Degraded, below.Stuck, sitehealth.AtLevel(api.SiteStuck))

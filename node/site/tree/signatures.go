@@ -65,15 +65,15 @@ func (t *Tree) allNodesSign() bool {
 func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {
-		p := topo.Place(site)
-		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !topo.Contains(relay, p.Backup) ||
+		place := topo.Place(site)
+		if place.Backup == "" || place.Backup == place.Next || place.Backup == place.Former || !topo.Contains(relay, place.Backup) ||
 			!topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}
 		// a ledger that cannot be read is reported elsewhere
 		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site)
 		return slices.ContainsFunc(reports, func(r register.Report) bool {
-			return r.Live && r.Site == site.String() && r.Parent == p.Parent.String()
+			return r.Live && r.Site == site.String() && r.Parent == place.Parent.String()
 		})
 	}
 	return false

@@ -67,7 +67,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 }
 
 func siteOf(m *wire.Member) api.Site {
-	words := map[wire.EnrolState]string{
+	stateNames := map[wire.EnrolState]string{
 		wire.EnrolPending:  "pending",
 		wire.EnrolApproved: "approved",
 		wire.EnrolRejected: "rejected",
@@ -75,12 +75,12 @@ func siteOf(m *wire.Member) api.Site {
 		wire.EnrolMoved:    "moved",
 	}
 	if m.GetStandby() {
-		words[wire.EnrolApproved] = "standby"
+		stateNames[wire.EnrolApproved] = "standby"
 	}
 	out := api.Site{
 		Site:        m.GetSite(),
 		Name:        m.GetName(),
-		State:       words[m.GetState()],
+		State:       stateNames[m.GetState()],
 		Reason:      m.GetReason(),
 		Requested:   time.Unix(0, m.GetAskedAt()),
 		Fingerprint: hex.EncodeToString(m.GetKey()),
@@ -117,10 +117,10 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 		if err != nil {
 			return out, err
 		}
-		if alone := HeldOnlyBy(node, runs, t.mesh.Voters()); alone > 0 {
+		if soleCopies := HeldOnlyBy(node, runs, t.mesh.Voters()); soleCopies > 0 {
 			return out, api.Problemf(api.CodeConflict,
 				"wait until `fengsui node status` of another node shows none to be fetched",
-				"%d history segments are stored only on %s", alone, node)
+				"%d history segments are stored only on %s", soleCopies, node)
 		}
 	}
 	if err := t.listUnregistered(ctx, node); err != nil {

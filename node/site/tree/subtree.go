@@ -14,12 +14,12 @@ import (
 
 // Protected lists the addresses no block list may name.
 func (t *Tree) Protected() []netip.Addr {
-	more := slices.Clone(t.Live.Load().Parent.Via)
-	more = append(more, addresses(t.Enrolment())...)
+	addrs := slices.Clone(t.Live.Load().Parent.Via)
+	addrs = append(addrs, addresses(t.Enrolment())...)
 	for _, way := range t.Lineage.Document().Ways(t.Site) {
-		more = append(more, t.locateAncestor(way.Site).Addrs...)
+		addrs = append(addrs, t.locateAncestor(way.Site).Addrs...)
 	}
-	return t.mesh.Protected(more)
+	return t.mesh.Protected(addrs)
 }
 
 // otherEventNodes lists the site's other nodes that have their own event store. It is empty if the nodes share a store,
@@ -43,18 +43,18 @@ func (t *Tree) otherNodes() (list []string) {
 
 // knownSites lists every site below this one, with the child through which it is reached.
 func (t *Tree) knownSites() ([]query.Place, error) {
-	sum, err := t.Subtree()
+	summary, err := t.Subtree()
 	if err != nil {
 		return nil, err
 	}
 	parent := map[string]string{}
-	for _, s := range sum.GetSites() {
+	for _, s := range summary.GetSites() {
 		parent[s.GetSite()] = s.GetParent()
 	}
 	var list []query.Place
-	for _, s := range sum.GetSites() {
+	for _, s := range summary.GetSites() {
 		via := s.GetSite()
-		for range sum.GetSites() { // bounded, because the children's reports may contain a cycle
+		for range summary.GetSites() { // bounded, because the children's reports may contain a cycle
 			if parent[via] == t.Site.String() {
 				list = append(list, query.Place{Site: identity.Site(s.GetSite()), Via: identity.Site(via)})
 				break

@@ -71,9 +71,9 @@ func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	configured := t.Live.Load().Parent.AddressesOf(site.String())
 	known := t.Lineage.Document().Station(site).Addrs
-	if home := t.Enrolment(); home.GetSite() == site.String() {
+	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
 		configured = slices.Concat(t.Live.Load().Parent.Via, configured)
-		known = append(addresses(home), known...)
+		known = append(addresses(enrolledParent), known...)
 		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
 			known = append(known, m.Parent.Addrs...)
 		}
@@ -117,25 +117,25 @@ func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*
 	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
 	})
-	for _, l := range streams {
-		if s.Parent != "" && l.Pending() > 0 {
-			s.Backlog += l.Pending()
+	for _, stream := range streams {
+		if s.Parent != "" && stream.Pending() > 0 {
+			s.Backlog += stream.Pending()
 			for _, site := range leaving {
-				if topo.Carries(site, l.Origin) && !slices.Contains(s.Owes, site.String()) {
+				if topo.Carries(site, stream.Origin) && !slices.Contains(s.Owes, site.String()) {
 					s.Owes = append(s.Owes, site.String())
 				}
 			}
 		}
-		if l.Origin != t.Site {
+		if stream.Origin != t.Site {
 			continue
 		}
-		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != l.Class {
-			s.Counts = append(s.Counts, &wire.ClassCount{Class: l.Class})
+		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != stream.Class {
+			s.Counts = append(s.Counts, &wire.ClassCount{Class: stream.Class})
 		}
 		c := s.Counts[len(s.Counts)-1]
-		c.Produced += l.Produced()
-		c.Delivered += l.Delivered()
-		c.Shed += l.Shed
+		c.Produced += stream.Produced()
+		c.Delivered += stream.Delivered()
+		c.Shed += stream.Shed
 	}
 }
 

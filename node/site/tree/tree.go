@@ -207,12 +207,12 @@ func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
 	for {
 		changed := ledger.WatchTopic(register.TopicTrust)
-		seen, err := t.startCount(self)
+		recorded, err := t.startCount(self)
 		switch {
 		case err != nil:
 			return err
-		case seen > count:
-			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, seen, count)
+		case recorded > count:
+			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, recorded, count)
 		}
 		select {
 		case <-ctx.Done():
@@ -224,12 +224,12 @@ func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 
 // siteStateFor returns the membership state that another node of this site may have missed.
 func (t *Tree) siteStateFor(node identity.Peer) (membership.Site, error) {
-	roll, err := t.mesh.NodeKeys()
+	nodeKeys, err := t.mesh.NodeKeys()
 	if err != nil {
 		return membership.Site{}, err
 	}
-	seen, err := t.startCount(node)
-	return membership.Site{Roll: roll, Starts: seen}, err
+	starts, err := t.startCount(node)
+	return membership.Site{Roll: nodeKeys, Starts: starts}, err
 }
 
 // startCount returns how many times a node of this site has started, according to this replica.

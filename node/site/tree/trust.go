@@ -32,8 +32,8 @@ func (r roots) Changed() <-chan struct{} {
 }
 
 // Announce issues the next version of the policy with the list of roots.
-func (r roots) Announce(ctx context.Context, line []*identity.Certificate) error {
-	_, err := r.t.Publisher.Issue(ctx, issue.Draft{Kind: kindRoots, Name: nameRoots, Body: identity.MarshalPEM(line)})
+func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
+	_, err := r.t.Publisher.Issue(ctx, issue.Draft{Kind: kindRoots, Name: nameRoots, Body: identity.MarshalPEM(rootCerts)})
 	return err
 }
 
@@ -65,11 +65,11 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 		return nil, api.Problemf(api.CodeConflict, "ask a node of that site",
 			"the root of trust can only be generated at %s, the topmost site", t.Cred.Root().Site())
 	}
-	line, err := t.Keys.RenewRoot(ctx)
+	rootCerts, err := t.Keys.RenewRoot(ctx)
 	if err != nil {
 		return nil, api.LedgerProblem(err)
 	}
-	return RootsStatus(line), nil
+	return RootsStatus(rootCerts), nil
 }
 
 // watchParentCertificate tracks the parent's current certificate. Sessions last for months, on connections that were
@@ -111,9 +111,9 @@ func (t *Tree) parentChain() []*identity.Certificate {
 func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
-		lead := c.LeaderWatch()
+		leaderChanged := c.LeaderWatch()
 		changed := t.Register.Changed()
-		again := time.Minute
+		retryAfter := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
 				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site,
@@ -125,18 +125,18 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 				cancel()
 				if err != nil {
 					t.Log.Warn("a revoked node is still in the cluster", "node", s.Node, "error", err)
-					again = time.Second
+					retryAfter = time.Second
 				}
 			}
 		}
-		late := time.NewTimer(again)
+		retryTimer := time.NewTimer(retryAfter)
 		select {
 		case <-ctx.Done():
-		case <-lead:
+		case <-leaderChanged:
 		case <-changed:
-		case <-late.C:
+		case <-retryTimer.C:
 		}
-		late.Stop()
+		retryTimer.Stop()
 	}
 }
 
@@ -160,7 +160,7 @@ func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
-	seen, err := t.startCount(peer)
+	starts, err := t.startCount(peer)
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	if listed && seen == 0 &&
+	if listed && starts == 0 &&
 		slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
 		if err := c.Remove(ctx, node); err != nil {
 			return err

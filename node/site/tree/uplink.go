@@ -25,7 +25,7 @@ import (
 // Upward gives access to the current uplink.
 type Upward struct {
 	mu     sync.Mutex
-	line   *uplink.Uplink // nil while another node is the leader
+	link   *uplink.Uplink // nil while another node is the leader
 	upload *upload.Client
 	beat   *register.Heartbeat
 	since  time.Time
@@ -36,7 +36,7 @@ type Upward struct {
 func (u *Upward) set(line *uplink.Uplink, up *upload.Client, beat *register.Heartbeat) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.line = line
+	u.link = line
 	u.upload = up
 	u.beat = beat
 	u.since = time.Now()
@@ -77,7 +77,7 @@ func (u *Upward) openRenew(ctx context.Context) (net.Conn, error) {
 // Open opens a stream to the parent for one request.
 func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 	u.mu.Lock()
-	line := u.line
+	line := u.link
 	u.mu.Unlock()
 	if line == nil {
 		return nil, uplink.ErrOffline
@@ -97,7 +97,7 @@ const openTimeout = 5 * time.Second
 // State returns the link's state. It is not connected if this node is not the leader.
 func (u *Upward) State() uplink.Status {
 	u.mu.Lock()
-	line, since := u.line, u.since
+	line, since := u.link, u.since
 	u.mu.Unlock()
 	if line == nil {
 		return uplink.Status{Since: since}
@@ -191,7 +191,7 @@ func (t *Tree) holdUplink(ctx context.Context) {
 
 // uplinkLoops creates the loops that run on the leader: the link, one client for each interface, and the updater of the
 // parent's record. leave stops them all.
-func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Context) error, error) {
+func (t *Tree) uplinkLoops(way topology.Way, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	line, err := uplink.New(uplink.Config{
 		Transport: t.mesh.Link,
@@ -201,7 +201,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 	if err != nil {
 		return nil, err
 	}
-	var last lastStream
+	var lastUpload lastStream
 	open := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
 			s, err := line.Open(ctx, kind)
@@ -209,7 +209,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 				return nil, err
 			}
 			if kind == link.KindUpload {
-				last.set(s)
+				lastUpload.set(s)
 			}
 			if kind == link.KindUpload || kind == link.KindObservations {
 				return t.Hooks.Throttle(ctx, s), nil // only bulk data is throttled
@@ -217,7 +217,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 			return s, nil
 		}
 	}
-	up, err := upload.NewClient(upload.ClientConfig{
+	uploader, err := upload.NewClient(upload.ClientConfig{
 		Origin: t.Site,
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: t.Cred.Sealer,
@@ -234,7 +234,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 	if err != nil {
 		return nil, err
 	}
-	down, err := issue.NewClient(issue.ClientConfig{
+	policies, err := issue.NewClient(issue.ClientConfig{
 		Site:   t.Site,
 		Ledger: t.Table(schema.TableIssue),
 		Sealer: t.Cred.Sealer,
@@ -274,22 +274,22 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 	if err != nil {
 		return nil, err
 	}
-	t.Up.set(line, up, beat)
+	t.Up.set(line, uploader, beat)
 	loops := []func(context.Context) error{
-		line.Run, up.Run, t.restartOnTopologyChange(down.Run), queries.Run, beat.Run,
+		line.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
 		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
 			t.selector.Watch(ctx, way)
 			if ctx.Err() == nil {
 				line.Leave()
-				leave()
+				stop()
 			}
 			return nil
 		},
 		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
 		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
 		func(ctx context.Context) error { return t.watchParentCertificate(ctx, line) },
-		func(ctx context.Context) error { return t.watchStuckLink(ctx, line, up, &last) },
+		func(ctx context.Context) error { return t.watchStuckLink(ctx, line, uploader, &lastUpload) },
 	}
 	for kind, run := range t.uplinks {
 		loops = append(loops, func(ctx context.Context) error { return run(ctx, way.Site, open(kind)) })
@@ -333,10 +333,10 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 			return nil
 		case <-tick.C:
 		}
-		now := up.Stats()
-		if now.Delivered != before.Delivered || now.Failures == before.Failures {
-			if now.Delivered != before.Delivered {
-				before = now
+		current := up.Stats()
+		if current.Delivered != before.Delivered || current.Failures == before.Failures {
+			if current.Delivered != before.Delivered {
+				before = current
 				since = time.Now()
 			}
 			continue
@@ -344,7 +344,7 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && line.Status().Connected {
 			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
 			line.Avoid(s)
-			before = now
+			before = current
 			since = time.Now()
 		}
 	}
@@ -408,15 +408,15 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		cut := ""
+		disconnectedSince := ""
 		if t.Cluster.IsLeader() && len(t.mesh.Gossip.Members()) > 1 {
 			if p := t.ParentStatus(); p != nil && !p.DisconnectedSince.IsZero() {
-				cut = p.DisconnectedSince.UTC().Format(time.RFC3339)
+				disconnectedSince = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
 		if meta, role := t.mesh.MetaOf(t.Config.Node),
-			t.Hooks.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
-			meta.Cut = cut
+			t.Hooks.Role(); meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
+			meta.Cut = disconnectedSince
 			meta.Role = role
 			meta.Signs = t.isSigning()
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later

@@ -115,31 +115,31 @@ func (t *Tree) locateChild(child identity.Site) []string {
 }
 
 // Subtree returns the summary of this site and all sites below it.
-func (t *Tree) Subtree() (sum *wire.Summary, err error) {
+func (t *Tree) Subtree() (summary *wire.Summary, err error) {
 	self := t.ownState()
 	thirdParty, err := t.Hooks.Platforms.Sites()
 	if err != nil {
 		return nil, err
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		sum, err = register.WholeSubtree(b, self, thirdParty...)
+		summary, err = register.WholeSubtree(b, self, thirdParty...)
 		return err
 	})
 	if err == nil {
-		t.addHealth(sum)
+		t.addHealth(summary)
 	}
-	return sum, err
+	return summary, err
 }
 
 // Departed returns a function that reports whether a site or node has left the tree, as far as this site knows. That
 // covers the sites under a revoked child, and nodes that their site no longer lists.
 func (t *Tree) Departed() (func(site, node string) bool, error) {
-	sum, err := t.Subtree()
+	summary, err := t.Subtree()
 	if err != nil {
 		return nil, err
 	}
 	nodes := map[string]map[string]bool{}
-	for _, s := range sum.GetSites() {
+	for _, s := range summary.GetSites() {
 		list := map[string]bool{}
 		for _, n := range s.GetNodes() {
 			list[n.GetNode()] = true
@@ -224,7 +224,7 @@ func (t *Tree) ownState() *wire.SiteState {
 }
 
 // Announced returns the list of roots from the newest version of the policy that has arrived here.
-func (r roots) Announced() (line []*identity.Certificate, err error) {
+func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
 		doc, err := issue.Newest(b, issue.Key{Issuer: t.Cred.Root().Site(), Kind: kindRoots, Name: nameRoots})
@@ -235,10 +235,10 @@ func (r roots) Announced() (line []*identity.Certificate, err error) {
 		if err != nil {
 			return err
 		}
-		line, err = identity.ParsePEM(body)
+		rootCerts, err = identity.ParsePEM(body)
 		return err
 	})
-	return line, err
+	return rootCerts, err
 }
 
 // resignStalePolicy reissues one policy of this site that is signed with a key that this site or a site above has
