@@ -25,9 +25,9 @@ const (
 	formerExchangeInterval = time.Hour // while nothing changes
 )
 
-// formerRoots stores the roots under which sites signed before they joined this tree, so that those signatures stay
-// verifiable. Child and parent exchange them as one JSON list each way. Each side is trusted for its own code and those
-// below, for which it could issue certificates anyway.
+// formerRoots stores the root certificates under which sites signed before they joined this tree, so that those
+// signatures stay verifiable. Child and parent exchange them as one JSON list each way. Each side is trusted for its
+// own site code and those below, for which it could issue certificates anyway.
 type formerRoots struct {
 	t          *Tree
 	docs       *docstore.Store
@@ -150,7 +150,7 @@ func (f *formerRoots) uplink(
 	for ctx.Err() == nil {
 		changed := f.collection.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
-			// an earlier release does not support this
+			// This is expected if the parent runs an earlier release.
 			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err)
 			retry.Wait(ctx)
 			continue

@@ -62,6 +62,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		began := time.Now()
 		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
+		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
 		leaderless := t.isLeaderless()
 		if !t.Cluster.IsLeader() && !leaderless && time.Since(gathered) < followerHealthInterval {
@@ -70,6 +71,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		gathered = time.Now()
 		t.health.site.Store(sampleOf(pacer.Next(gathered,
 			sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
+		// Without a leader, the live node with the lowest name reports to the parent.
 		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval &&
 			!slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
 			reportedAt = time.Now()
@@ -145,8 +147,8 @@ func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
 }
 
-// checkSites is degraded if a site below cannot deliver alerts, enforce blocks or change its key. Blind spots are only
-// listed, as a node's own are.
+// checkSites is the health check of the sites below. It is degraded if one cannot deliver alerts, enforce blocks or
+// change its key. Sites with gaps in their monitoring ("blind") or of unknown health are only listed.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	below := sitehealth.Survey(view)

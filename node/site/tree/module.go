@@ -44,7 +44,7 @@ type Tree struct {
 	Up        Upward
 
 	Signatures *attest.Service
-	SignsEarly atomic.Bool // for tests: as if the node had run for a day
+	SignsEarly atomic.Bool // for tests: skips signingDelay
 
 	Hooks Hooks
 

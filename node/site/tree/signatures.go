@@ -50,6 +50,7 @@ func (t *Tree) checkSignatures(context.Context) (telemetry.State, string) {
 
 func (t *Tree) isSigning() bool { return t.SignsEarly.Load() || time.Since(t.Started) >= signingDelay }
 
+// allNodesSign reports whether every node of the site has run a signing release for at least signingDelay.
 func (t *Tree) allNodesSign() bool {
 	servers := t.Cluster.Servers()
 	for _, s := range servers {
@@ -66,6 +67,8 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {
 		place := topo.Place(site)
+		// Look for a site that contains origin, and whose backup parent is relay or lies below it, while origin itself
+		// does not. A backup that is also the site's next or former parent does not count.
 		if place.Backup == "" || place.Backup == place.Next || place.Backup == place.Former || !topo.Contains(relay, place.Backup) ||
 			!topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue

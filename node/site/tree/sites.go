@@ -111,7 +111,8 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	// a node that leaves voluntarily must not take history with it; a stolen one is removed regardless
+	// A node that removes itself must not take the only copy of any history with it. Another node, which may have been
+	// stolen, is removed regardless.
 	if node == t.Config.Node {
 		runs, err := t.mesh.Runs()
 		if err != nil {
@@ -200,8 +201,8 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	return nil
 }
 
-// HeldOnlyBy counts the runs whose records would be lost with a node, because no other node of the site has their
-// segment.
+// HeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with a node, because no other
+// node of the site has their segment file.
 func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
 		if r.Dropped && !r.Expired &&

@@ -14,6 +14,7 @@ import (
 	"fengsui/node/site/reparent"
 )
 
+// ParentStatus describes the link to the parent. It returns nil at the top site.
 func (t *Tree) ParentStatus() *api.ParentStatus {
 	p := t.uplinkParent()
 	if p.Site == "" {
@@ -56,7 +57,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // an empty value means connected
+		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // Cut is when the leader lost the link; "" means connected
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
 	}
@@ -78,6 +79,7 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 		if t.lacksQuorum() {
 			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
+	// Only the leader, which holds the link, knows the cause.
 	case p.Holder != t.Config.Node:
 	case errors.Is(err, link.ErrRevoked) || revoked != nil && revoked.By.String() == p.Site || heartbeatRefused:
 		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"

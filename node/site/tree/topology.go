@@ -112,7 +112,8 @@ func (t *Tree) adoptionRefusal() string {
 	return ""
 }
 
-// addCounts adds the site's reconciliation counts to its own state.
+// addCounts adds to the site's state its backlog of undelivered records, and its own produced, delivered and discarded
+// records by class. Owes lists the former children whose records are still in that backlog.
 func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.LaneState) {
 	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
@@ -142,6 +143,7 @@ func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*
 // Topology returns this site and all sites below it.
 func (t *Tree) Topology(context.Context) (api.TopologySite, error) { return t.View() }
 
+// View returns this site and all sites below it as a tree.
 func (t *Tree) View() (api.TopologySite, error) {
 	sum, err := t.Subtree()
 	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Document()), err
@@ -156,6 +158,7 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
+	// The way is the uplink's current route. These roles mean that it has failed over from the regular parent.
 	if way := t.selector.Way(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
 			way.Site, way.Role)

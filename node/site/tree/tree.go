@@ -25,7 +25,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openServers creates the servers of the four interfaces and registers their stream handlers.
+// openServers creates the servers of the four interfaces between sites (register, upload, issue and query), and
+// registers their stream handlers.
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer

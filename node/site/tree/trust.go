@@ -80,7 +80,7 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 	defer tick.Stop()
 	for {
 		if last := t.Up.parent.get(); last == nil || last.Retired() {
-			// otherwise the link is down, which is reported elsewhere
+			// An error means that the link is down, which is reported elsewhere.
 			if s, err := up.Open(ctx, link.KindRenew); err == nil {
 				_ = s.Close()
 				t.Up.parent.set(s)
@@ -164,7 +164,7 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	// the first node of a migrated site is not listed, but has its log
+	// The first node of a migrated site is not in the register, but has its Raft log, so it keeps its vote.
 	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err

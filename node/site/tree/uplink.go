@@ -22,7 +22,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Upward gives access to the current uplink.
+// Upward gives access to the current uplink, the connection to the parent that only the leader holds.
 type Upward struct {
 	mu     sync.Mutex
 	link   *uplink.Uplink // nil while another node is the leader
@@ -190,7 +190,7 @@ func (t *Tree) holdUplink(ctx context.Context) {
 }
 
 // uplinkLoops creates the loops that run on the leader: the link, one client for each interface, and the updater of the
-// parent's record. leave stops them all.
+// parent's record. way is the site above to connect to. stop stops them all.
 func (t *Tree) uplinkLoops(way topology.Way, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	line, err := uplink.New(uplink.Config{
@@ -334,6 +334,7 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 		case <-tick.C:
 		}
 		current := up.Stats()
+		// The link is stuck only if uploads have failed and nothing has been delivered.
 		if current.Delivered != before.Delivered || current.Failures == before.Failures {
 			if current.Delivered != before.Delivered {
 				before = current

@@ -255,7 +255,8 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
 		return !errors.Is(err, identity.ErrUntrusted)
 	})
-	// the usual case, also after each enrolment; the code below reads a record of every child
+	// Usually no policy is stale. Return early, because this runs after each enrolment and the code below reads a
+	// record of every child.
 	if err != nil || len(docs) == 0 {
 		return false, err
 	}
