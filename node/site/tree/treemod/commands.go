@@ -46,15 +46,15 @@ func invite(ctx context.Context, f *command.Flags, r api.InviteRequest) error {
 	if err != nil {
 		return err
 	}
-	v, err := c.Invite(ctx, r)
+	issued, err := c.Invite(ctx, r)
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
-		return command.PrintJSON(f.Env.Stdout, v)
+		return command.PrintJSON(f.Env.Stdout, issued)
 	}
-	f.Notef("good once, until %s\n", command.FormatTime(v.Expires))
-	_, err = fmt.Fprintln(f.Env.Stdout, v.Token)
+	f.Notef("good once, until %s\n", command.FormatTime(issued.Expires))
+	_, err = fmt.Fprintln(f.Env.Stdout, issued.Token)
 	return err
 }
 
@@ -178,14 +178,14 @@ func siteListCommand() command.Command {
 					return []any{
 						s.Site, s.Name, command.Word(s.State),
 						command.Word(s.Link), command.FormatTime(s.Since),
-						command.FormatTime(s.Requested), noteOn(e, s),
+						command.FormatTime(s.Requested), siteRemark(e, s),
 					}
 				})
 		},
 	}
 }
 
-func noteOn(e command.Env, s api.Site) string {
+func siteRemark(e command.Env, s api.Site) string {
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")
 	}
@@ -219,7 +219,7 @@ func siteShowCommand() command.Command {
 					return command.PrintJSON(e.Stdout, s)
 				}
 				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State),
-					"reason", noteOn(e, s), "fingerprint", s.Fingerprint,
+					"reason", siteRemark(e, s), "fingerprint", s.Fingerprint,
 					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided),
 					"link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
 			}

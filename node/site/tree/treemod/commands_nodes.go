@@ -32,7 +32,7 @@ The node can rejoin only with a new key and a new invitation.
 }
 
 // confirmRemoval asks for confirmation before a node is removed, and reports whether this is the top site.
-func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (top bool, err error) {
+func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (isTopSite bool, err error) {
 	s, err := c.Status(ctx)
 	if err != nil {
 		if f.WillPrompt() {
@@ -49,15 +49,15 @@ func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name s
 		name, s.Site)
 }
 
-func noteNewKeys(f *command.Flags, top bool) {
+func printNewKeysNotice(f *command.Flags, isTopSite bool) {
 	f.Notef("take a new backup in a minute (fengsui node backup): older ones hold the key that is being replaced, which the tree will refuse\n")
-	if top {
+	if isTopSite {
 		f.Notef("this is the top site: the root of trust of the whole tree is being replaced; the old one stays trusted for a year\n")
 	}
 }
 
 func removeNode(ctx context.Context, f *command.Flags, c *api.Client, name, reason string) error {
-	top, err := confirmRemoval(ctx, f, c, name)
+	isTopSite, err := confirmRemoval(ctx, f, c, name)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func removeNode(ctx context.Context, f *command.Flags, c *api.Client, name, reas
 	if err != nil {
 		return err
 	}
-	noteNewKeys(f, top)
+	printNewKeysNotice(f, isTopSite)
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, r)
 	}
@@ -93,7 +93,7 @@ func nodeReplaceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			top, err := confirmRemoval(ctx, f, c, f.Args[0])
+			isTopSite, err := confirmRemoval(ctx, f, c, f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -101,7 +101,7 @@ func nodeReplaceCommand() command.Command {
 			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound {
 				return err
 			}
-			noteNewKeys(f, top)
+			printNewKeysNotice(f, isTopSite)
 			return invite(ctx, f, api.InviteRequest{Purpose: "node", Name: f.Args[0], TTL: *ttl})
 		},
 	}

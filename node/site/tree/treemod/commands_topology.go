@@ -95,15 +95,15 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 			}
 			prompt := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.",
 				o.Site, o.To)
-			done := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
+			doneMessage := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
 			if o.Force {
 				prompt += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
-				done = o.Sprintf("%s is below %s now", o.Site, o.To)
+				doneMessage = o.Sprintf("%s is below %s now", o.Site, o.To)
 			}
 			if err := o.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return o.submit(ctx, done, func(tree api.TopologySite) string { return moveBlocker(tree, o.Site, o.To) })
+			return o.submit(ctx, doneMessage, func(tree api.TopologySite) string { return moveBlocker(tree, o.Site, o.To) })
 		},
 	}
 }
@@ -259,7 +259,7 @@ func (o *treeOrder) parseArgs(args []string) (err error) {
 
 // submit issues the order and waits until blocker returns "". It then prints done or, if that is empty, the topology
 // document's note.
-func (o *treeOrder) submit(ctx context.Context, done string, blocker func(api.TopologySite) string) error {
+func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {
 		return err
@@ -292,10 +292,10 @@ func (o *treeOrder) submit(ctx context.Context, done string, blocker func(api.To
 		}
 		return command.PrintJSON(o.Env.Stdout, topo)
 	}
-	if done == "" || *o.wait <= 0 {
-		done = strings.ReplaceAll(terminal.Clean(o.result.Note), "; ", "\n")
+	if doneMessage == "" || *o.wait <= 0 {
+		doneMessage = strings.ReplaceAll(terminal.Clean(o.result.Note), "; ", "\n")
 	}
-	_, err = fmt.Fprintln(o.Env.Stdout, done)
+	_, err = fmt.Fprintln(o.Env.Stdout, doneMessage)
 	return err
 }
 

@@ -13,12 +13,12 @@ import (
 )
 
 // Watch prints the output of show whenever it changes, until ctx ends. Only a failure of the first call ends it early.
-func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func(io.Writer) error) error {
-	e, wipe := f.Env, ""
+func Watch(ctx context.Context, f *command.Flags, interval time.Duration, show func(io.Writer) error) error {
+	e, clearScreen := f.Env, ""
 	if terminal.IsTerminal(e.Stdout) && !*f.JSON {
-		wipe = "\x1b[H\x1b[2J"
+		clearScreen = "\x1b[H\x1b[2J"
 	}
-	for last := ""; ctx.Err() == nil; task.Sleep(ctx, every) {
+	for last := ""; ctx.Err() == nil; task.Sleep(ctx, interval) {
 		var page bytes.Buffer
 		to := e.Stdout
 		if err := show(e.TranslatingWriter(&page)); err != nil && last == "" {
@@ -29,7 +29,7 @@ func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func
 		}
 		if page.String() != last && ctx.Err() == nil {
 			last = page.String()
-			if _, err := io.WriteString(terminal.Unwrap(to), wipe); err != nil {
+			if _, err := io.WriteString(terminal.Unwrap(to), clearScreen); err != nil {
 				return err
 			}
 			if _, err := io.WriteString(to, last); err != nil {
