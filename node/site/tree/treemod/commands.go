@@ -123,7 +123,8 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 	}
 }
 
-// decide is the shared body of approve, reject and revoke.
+// decide returns the Run function of approve, reject and revoke. call gets the site code and the reason. hasReason adds
+// the --reason flag, and confirm, if not nil, asks the user first.
 func decide(
 	call func(*api.Client, context.Context, string, string) (api.Site, error),
 	hasReason bool,

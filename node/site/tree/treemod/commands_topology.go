@@ -140,6 +140,7 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			if err := o.parseArgs(args); err != nil {
 				return err
 			}
+			// Either --none or at least one of --to and --direct must be given, but not both.
 			if *none == (o.To != "" || o.Direct) {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
@@ -257,8 +258,8 @@ func (o *treeOrder) parseArgs(args []string) (err error) {
 	return nil
 }
 
-// submit issues the order and waits until blocker returns "". It then prints done or, if that is empty, the topology
-// document's note.
+// submit issues the order and waits until blocker, which returns the reason why the order is not complete, returns "".
+// It then prints doneMessage or, if that is empty, the topology document's note.
 func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {

@@ -115,7 +115,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 	})
 }
 
-// Routes that change the topology.
+// Routes that change the topology. Their paths and summaries call the topology document a chart.
 const (
 	RouteTopologyDocument = api.RouteTopology + "/chart"
 	RouteSignedTopology   = api.RouteTopology + "/chart/signed"
