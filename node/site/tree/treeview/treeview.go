@@ -59,10 +59,10 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	if p.collapse && branch != "" {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
-	if folded := len(s.Children) - len(shown); folded > 0 && s.IsReachable() {
-		notes = append(notes, p.tr.Sprintf("+%d online", folded))
-	} else if folded > 0 {
-		notes = append(notes, p.tr.Sprintf("+%d unknown since then", folded))
+	if hidden := len(s.Children) - len(shown); hidden > 0 && s.IsReachable() {
+		notes = append(notes, p.tr.Sprintf("+%d online", hidden))
+	} else if hidden > 0 {
+		notes = append(notes, p.tr.Sprintf("+%d unknown since then", hidden))
 	}
 	since := "-"
 	if !s.Since.IsZero() {
@@ -85,9 +85,9 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 // isUnremarkable reports whether a site has no children and is healthy, or is unknown only because a site above it is
 // offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
-	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
+	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
 	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld &&
-		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, odd)
+		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
 	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
 		(s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
 }
@@ -122,28 +122,28 @@ func formatNodes(tr i18n.Printer, s api.TopologySite) string {
 
 // notesOf lists the special conditions of a site.
 func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
-	note := func(is bool, format string, args ...any) {
-		if is {
+	addIf := func(cond bool, format string, args ...any) {
+		if cond {
 			list = append(list, tr.Sprintf(format, args...))
 		}
 	}
-	note(s.TooOld, "too old: upgrade it, its alerts wait there")
-	note(s.ClockOff, "clock is off")
-	note(s.Probe, "probe")
-	note(s.ThirdParty, "third-party")
+	addIf(s.TooOld, "too old: upgrade it, its alerts wait there")
+	addIf(s.ClockOff, "clock is off")
+	addIf(s.Probe, "probe")
+	addIf(s.ThirdParty, "third-party")
 	if p := s.Place; p != nil {
-		note(s.Role == topology.Backup, "here while %s is offline", p.Parent)
-		note(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
-		note(p.Next != "", "moving to %s", p.Next)
-		note(s.MoveError != "", "%s", tr.Message(s.MoveError))
-		note(p.Former != "", "%s hands over", p.Former)
-		note(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
-		note(p.Direct && s.Role != topology.Direct, "may report directly")
-		note(p.Drained, "drained")
-		note(p.Retired, "retired")
+		addIf(s.Role == topology.Backup, "here while %s is offline", p.Parent)
+		addIf(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
+		addIf(p.Next != "", "moving to %s", p.Next)
+		addIf(s.MoveError != "", "%s", tr.Message(s.MoveError))
+		addIf(p.Former != "", "%s hands over", p.Former)
+		addIf(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
+		addIf(p.Direct && s.Role != topology.Direct, "may report directly")
+		addIf(p.Drained, "drained")
+		addIf(p.Retired, "retired")
 	}
 	text := problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
-	note(text != "", "%s", text)
+	addIf(text != "", "%s", text)
 	return list
 }
 
