@@ -53,6 +53,8 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 	return err
 }
 
+// addSite adds the rows of a site and its subtree. branch is the tree drawing before the site's own code, and is empty
+// for the root. stem is the drawing that its children's rows begin with.
 func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	shown := s.Children
 	notes := notesOf(p.tr, s)
@@ -152,6 +154,7 @@ func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
 	versions := map[string]int{}
 	var backlog uint64
 	for _, s := range sites {
+		// This site's own link state is "self", which counts as online.
 		links[strings.Replace(s.Link, "self", "online", 1)]++
 		backlog += s.Backlog
 		if s.Version != "" {
