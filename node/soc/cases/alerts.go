@@ -75,10 +75,10 @@ const maxGroupAge = 24 * time.Hour
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(x *index) {
-		for _, f := range x.entries {
-			if r := f.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
+		for _, entry := range x.entries {
+			if r := entry.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
 				len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
-				numbers = append(numbers, f.number)
+				numbers = append(numbers, entry.number)
 			}
 		}
 	})
@@ -105,8 +105,8 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 // IncidentGroups returns the alert groups of the incidents in the ledger.
 func (e *Engine) IncidentGroups(ctx context.Context) (groups []string, err error) {
 	err = e.withFreshIndex(ctx, func(x *index) {
-		for _, f := range x.entries {
-			if r := f.row; r != nil && r.Kind == KindIncident {
+		for _, entry := range x.entries {
+			if r := entry.row; r != nil && r.Kind == KindIncident {
 				groups = append(groups, r.Groups...)
 			}
 		}

@@ -38,14 +38,14 @@ func (e *Engine) archivedEvents(ctx context.Context, number string) (events []*e
 	if err == nil {
 		err = json.Unmarshal(content, &stored)
 	}
-	for _, k := range stored {
-		k.Event.act = acts.Act{
-			ID:     k.ID,
-			Case:   acts.Case{Topic: k.Topic, Home: k.Home, Key: number},
-			Origin: k.Origin,
-			At:     k.Entered,
+	for _, archived := range stored {
+		archived.Event.act = acts.Act{
+			ID:     archived.ID,
+			Case:   acts.Case{Topic: archived.Topic, Home: archived.Home, Key: number},
+			Origin: archived.Origin,
+			At:     archived.Entered,
 		}
-		events = append(events, &k.Event)
+		events = append(events, &archived.Event)
 	}
 	return events, err
 }
@@ -71,15 +71,15 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	ready := map[string][]*event{}
 	if err := e.withIndex(ctx, func(x *index) {
 		for _, c := range list {
-			f := x.entries[c.number]
-			if f == nil {
+			entry := x.entries[c.number]
+			if entry == nil {
 				continue
 			}
-			f.retryAt = time.Now().Add(archiveRetryDelay)
-			x.stale[f] = true
+			entry.retryAt = time.Now().Add(archiveRetryDelay)
+			x.stale[entry] = true
 			// the newest case stays, because the next number is derived from it
 			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n {
-				ready[c.number] = f.events
+				ready[c.number] = entry.events
 			}
 		}
 	}); err != nil {
@@ -112,17 +112,17 @@ func (e *Engine) archiveCase(
 		return nil, err
 	}
 	for _, added := range c.ownFiles() {
-		place := c.fileKey(added.File.SM3)
-		content, pieces, err := e.readFileContent(place)
+		fileKey := c.fileKey(added.File.SM3)
+		content, pieces, err := e.readFileContent(fileKey)
 		if err == nil && content != nil {
-			err = e.putVerified(ctx, archive.Item{Name: place.Key, Content: content})
+			err = e.putVerified(ctx, archive.Item{Name: fileKey.Key, Content: content})
 		}
 		if err != nil {
 			return nil, err
 		}
 		releasable = append(releasable, pieces...)
 	}
-	item, err := c.stored()
+	item, err := c.archiveItem()
 	if err == nil {
 		err = e.putVerified(ctx, item)
 	}
@@ -133,7 +133,7 @@ func (e *Engine) archiveCase(
 	return append(releasable, claim[0]...), err
 }
 
-func (c *caseState) stored() (item archive.Item, err error) {
+func (c *caseState) archiveItem() (item archive.Item, err error) {
 	var stored []archivedEvent
 	for _, e := range c.allEvents {
 		stored = append(stored, archivedEvent{e.id(), e.act.Case.Topic, e.act.Case.Home, e.origin(), e.act.At, *e})

@@ -32,7 +32,7 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 
 // authors returns the people of this site who wrote the text that an approval covers. If the approval was already
 // given, later edits are ignored.
-func (c *caseState) authors(approval *event, given bool) (list []Person) {
+func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) {
 	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil &&
 		draft.origin() == c.here {
 		return []Person{draft.Who}
@@ -43,7 +43,7 @@ func (c *caseState) authors(approval *event, given bool) (list []Person) {
 	for _, e := range c.all(drafted, opened) {
 		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] ||
 			e.What == opened && c.Kind == KindTicket
-		if wrote && e.origin() == c.here && e.Who.Name != Operator && (!given || compareEvents(e, approval) < 0) {
+		if wrote && e.origin() == c.here && e.Who.Name != Operator && (!alreadyGiven || compareEvents(e, approval) < 0) {
 			list = append(list, e.Who)
 		}
 	}
@@ -53,11 +53,11 @@ func (c *caseState) authors(approval *event, given bool) (list []Person) {
 // needsApprover reports whether a notice needs the approval of plan.NoticeApprover at a site. It does if the role has a
 // holder there, unless the same text was sent before.
 func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
-	same := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
+	withSameText := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
 		return e.origin() != site || !maps.Equal(e.Fields, text)
 	})
-	if len(same) > 0 {
-		return same[0].What == DocumentApproved
+	if len(withSameText) > 0 {
+		return withSameText[0].What == DocumentApproved
 	}
 	return site == c.here && c.directory.HasHolder(plan.NoticeApprover)
 }
@@ -65,15 +65,15 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 // addVerdict records who verified a ticket or warning when it was opened. If the plan requires a verdict and there is
 // none yet, the plan's gate holds the case back.
 func (ch *change) addVerdict(who Caller, in Opening) {
-	found := in.Text != "" && !in.Unverified
-	asks := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
+	hasVerdict := in.Text != "" && !in.Unverified
+	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
 	switch {
-	case asks && oneOf(ch.Kind, KindTicket, KindWarning):
+	case needsVerdict && oneOf(ch.Kind, KindTicket, KindWarning):
 		ch.add(&event{What: verdictAsked})
-		if found {
+		if hasVerdict {
 			ch.add(&event{What: assessed, Who: who.Person, texts: texts{Attrs: map[string]string{"result": "passed"}}})
 		}
-	case ch.Kind == KindWarning && found:
+	case ch.Kind == KindWarning && hasVerdict:
 		ch.add(&event{What: assessed, Who: who.Person})
 	}
 }

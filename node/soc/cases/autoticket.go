@@ -45,8 +45,8 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 	}
 	drafts, covered := 0, map[string]bool{} // groups and addresses
 	if err := e.withFreshIndex(ctx, func(x *index) {
-		for _, f := range x.entries {
-			r := f.row
+		for _, entry := range x.entries {
+			r := entry.row
 			if r == nil || r.Drill {
 				continue
 			}

@@ -37,7 +37,7 @@ type caseState struct {
 	allEvents []*event // all events with the case's number
 	events    []*event // the events that count, corrected and in order
 	byID      map[string]*event
-	shares    map[quotaKey]int
+	quotaUsed map[quotaKey]int
 	evalCase  eval.Case
 	view      *eval.View
 
@@ -112,14 +112,14 @@ func (c *caseState) replay() {
 	slices.SortFunc(c.allEvents, compareEvents)
 	c.events = nil
 	c.byID = make(map[string]*event, len(c.allEvents))
-	c.shares = map[quotaKey]int{}
+	c.quotaUsed = map[quotaKey]int{}
 	for _, e := range c.allEvents {
 		if c.byID[e.id()] != nil || !c.isTrusted(e) {
 			continue
 		}
-		s, limit := c.quotaOf(e.origin(), e)
-		c.shares[s]++
-		if c.shares[s] > limit {
+		quota, limit := c.quotaOf(e.origin(), e)
+		c.quotaUsed[quota]++
+		if c.quotaUsed[quota] > limit {
 			continue
 		}
 		c.events, c.byID[e.id()] = append(c.events, e), e
@@ -138,9 +138,9 @@ func (c *caseState) replay() {
 		if !c.isEvaluated(e) {
 			continue
 		}
-		j := c.toEvalEvent(e)
-		c.evalCase.Events[0].At, until = earliest(c.evalCase.Events[0].At, j.At), latest(until, j.At)
-		c.evalCase.Events = append(c.evalCase.Events, j)
+		evalEvent := c.toEvalEvent(e)
+		c.evalCase.Events[0].At, until = earliest(c.evalCase.Events[0].At, evalEvent.At), latest(until, evalEvent.At)
+		c.evalCase.Events = append(c.evalCase.Events, evalEvent)
 		if class := e.Attrs["class"]; class != "" {
 			c.evalCase.Facts["class"] = class
 		}
@@ -212,7 +212,7 @@ func (c *caseState) isEvaluated(e *event) bool {
 }
 
 func (c *caseState) toEvalEvent(e *event) eval.Event {
-	j := eval.Event{
+	out := eval.Event{
 		ID:     e.id(),
 		Number: uint64(len(c.evalCase.Events)),
 		At:     e.At.In(c.plan.Zone),
@@ -222,26 +222,26 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 		Attrs:  e.Attrs,
 	}
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
-		j.By = cmp.Or(e.Attrs["unit"], e.By)
+		out.By = cmp.Or(e.Attrs["unit"], e.By)
 		if len(r.Done) > 0 {
-			j.What = r.Done[0].Event
+			out.What = r.Done[0].Event
 		}
 	}
-	return j
+	return out
 }
 
 // applyCorrections applies each correction to the event that it names. A site can correct only its own events.
 func (c *caseState) applyCorrections() {
-	fixes := c.all(Corrected)
-	for _, fix := range fixes {
-		old := c.byID[fix.Attrs["event"]]
-		if old == nil || old.origin() != fix.origin() {
+	corrections := c.all(Corrected)
+	for _, correction := range corrections {
+		old := c.byID[correction.Attrs["event"]]
+		if old == nil || old.origin() != correction.origin() {
 			continue
 		}
 		e := *old
 		e.corrected = true
 		e.Attrs = maps.Clone(e.Attrs)
-		for key, v := range fix.Attrs {
+		for key, v := range correction.Attrs {
 			if !c.isCorrectable(old, key) {
 				continue
 			}
@@ -253,7 +253,7 @@ func (c *caseState) applyCorrections() {
 		}
 		c.events[slices.Index(c.events, old)], c.byID[e.id()] = &e, &e
 	}
-	if len(fixes) > 0 {
+	if len(corrections) > 0 {
 		slices.SortFunc(c.events, compareEvents)
 	}
 }
@@ -261,9 +261,9 @@ func (c *caseState) applyCorrections() {
 // isCorrectable reports whether an attribute of an event may be corrected. Attributes that gates and chains were
 // evaluated on may not, and a document is corrected by a new version.
 func (c *caseState) isCorrectable(e *event, key string) bool {
-	_, fact := c.plan.Fact(key)
+	_, isFact := c.plan.Fact(key)
 	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) &&
-		(fact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
+		(isFact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
 }
 
 func (c *caseState) all(kinds ...string) (list []*event) {
@@ -286,9 +286,9 @@ func (c *caseState) last(kinds ...string) *event {
 	return c.lastMatching(func(e *event) bool { return oneOf(e.What, kinds...) })
 }
 
-func (c *caseState) lastMatching(fits func(*event) bool) *event {
+func (c *caseState) lastMatching(match func(*event) bool) *event {
 	for _, e := range slices.Backward(c.events) {
-		if fits(e) {
+		if match(e) {
 			return e
 		}
 	}

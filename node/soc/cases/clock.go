@@ -27,25 +27,25 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 // bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
 // earliest first.
 func bySoonest(a, b *Clock) int {
-	ends := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
+	deadline := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
 	rank := func(k *Clock) int {
-		return slices.Index([]bool{!k.isOpen(), k.May, k.State == Paused, ends(k).IsZero(), true}, true)
+		return slices.Index([]bool{!k.isOpen(), k.May, k.State == Paused, deadline(k).IsZero(), true}, true)
 	}
-	return cmp.Or(cmp.Compare(rank(b), rank(a)), ends(a).Compare(ends(b)), a.Start.Compare(b.Start))
+	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
 }
 
 // clocks returns all clocks that are open or have a verdict.
 func (c *caseState) clocks() []clock {
 	list, end := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
-	for _, run := range slices.Concat(c.view.Clocks, c.view.Past, c.view.Registers) {
-		if c.Kind == KindWarning && c.depthOf(run.From) != depth(c.actingSite()) {
+	for _, derived := range slices.Concat(c.view.Clocks, c.view.Past, c.view.Registers) {
+		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
-		k := c.newClock(run)
-		if ended := earliest(run.Ended, end.time()); k.isOpen() && !ended.IsZero() {
+		k := c.newClock(derived)
+		if ended := earliest(derived.Ended, end.time()); k.isOpen() && !ended.IsZero() {
 			missed := k.State == Overdue && k.Due.Before(ended) &&
 				(end == nil || end.What != Dismissed || c.grading() != nil)
-			neverMade := run.Ended.IsZero() && end.What == closed && k.isReport() && !k.May && !k.Due.IsZero()
+			neverMade := derived.Ended.IsZero() && end.What == closed && k.isReport() && !k.May && !k.Due.IsZero()
 			if !missed && !neverMade {
 				continue
 			}
@@ -158,7 +158,7 @@ func (c *caseState) evaluateMet(k *Clock, by *event) {
 
 func (c *caseState) signatureClock(approval *event) clock {
 	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
-	run := eval.Clock{
+	derived := eval.Clock{
 		ID:    "signature." + approval.id(),
 		What:  plan.Word{ZH: "补签", EN: "signature"},
 		From:  approval.By,
@@ -167,10 +167,10 @@ func (c *caseState) signatureClock(approval *event) clock {
 		Due:   plan.Due{At: c.after(approval.At, within)},
 		Met:   c.signatureEvent(approval).time(),
 	}
-	if run.Met.IsZero() {
-		run.Open = []string{""}
+	if derived.Met.IsZero() {
+		derived.Open = []string{""}
 	}
-	k := c.newClock(run)
+	k := c.newClock(derived)
 	k.Within = localizeSpan(c.plan, within)
 	k.approval = approval
 	return k
@@ -239,7 +239,7 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 
 // conduct counts the reports of a case by responsible party.
 func (c *caseState) conduct(clocks []clock) (list []Conduct) {
-	of := func(role string) *Conduct {
+	countsFor := func(role string) *Conduct {
 		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}
 		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
@@ -256,17 +256,17 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 		}
 		switch k.State {
 		case OnTime, Unclear:
-			of(k.derived.From).OnTime++
+			countsFor(k.derived.From).OnTime++
 		case Delayed:
-			of(k.derived.From).Delayed++
+			countsFor(k.derived.From).Delayed++
 		case Late:
-			of(k.derived.From).Late++
+			countsFor(k.derived.From).Late++
 		case Overdue:
-			of(k.derived.From).Missing++
+			countsFor(k.derived.From).Missing++
 		}
 	}
 	for _, e := range c.all(Faulted) {
-		if who := of(cmp.Or(e.To...)); e.Attrs["finding"] == "false" {
+		if who := countsFor(cmp.Or(e.To...)); e.Attrs["finding"] == "false" {
 			who.False++
 		} else {
 			who.Withheld++

@@ -82,13 +82,13 @@ func (c *caseState) checkSeal() Seal {
 	if end == nil || end.Seal == nil {
 		return Seal{}
 	}
-	held := make(map[string]*event, len(c.allEvents))
+	byShortID := make(map[string]*event, len(c.allEvents))
 	for _, e := range c.allEvents {
-		held[shortID(e)] = e
+		byShortID[shortID(e)] = e
 	}
 	var found []*event
 	for _, id := range end.Seal.Events {
-		if e := held[id]; e != nil {
+		if e := byShortID[id]; e != nil {
 			found = append(found, e)
 		}
 	}

@@ -127,8 +127,8 @@ func planKey(opening *event) acts.Case {
 // edition returns the plan that a case was opened under. A site's own registers use the plan in force instead.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	h := opening.Head
-	if now := e.Plans.InForce(); now.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
-		return now, nil
+	if inForce := e.Plans.InForce(); inForce.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
+		return inForce, nil
 	}
 	e.editions.Lock()
 	defer e.editions.Unlock()
@@ -253,16 +253,16 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 		return c.document(v.Reports[i]), nil
 	}
 	if approval := c.byID[which]; approval != nil && who.Staff && takesSignature(approval.What) {
-		p := c.documentToSign(approval)
-		p.Approvals = []Step{c.stepOf(who, approval)}
-		return p, nil
+		doc := c.documentToSign(approval)
+		doc.Approvals = []Step{c.stepOf(who, approval)}
+		return doc, nil
 	}
 	for _, f := range v.Forms {
 		if !oneOf(which, f.Name.ZH, f.Name.EN) {
 			continue
 		}
 		text, _ := c.finalText(f.Fields, nil)
-		p := c.document(Report{
+		doc := c.document(Report{
 			Form:      f.Name,
 			At:        c.now,
 			Site:      c.here,
@@ -271,11 +271,11 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 			Approvals: f.Approvals,
 		})
 		for _, o := range f.Send {
-			p.By = c.officeName(o.Entry.By)
-			p.To = append(p.To, c.officeNames(o.Entry.To)...)
+			doc.By = c.officeName(o.Entry.By)
+			doc.To = append(doc.To, c.officeNames(o.Entry.To)...)
 		}
-		p.Draft = true
-		return p, nil
+		doc.Draft = true
+		return doc, nil
 	}
 	return Document{}, fmt.Errorf("%w: %s has no official document %q", ErrUnknown, number, which)
 }
@@ -305,7 +305,7 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 	given, err := normalizeAttrs(c.plan, facts)
 	all := c.facts()
 	maps.Copy(all, given)
-	return advise(c.plan, c.tables(), all), err
+	return advise(c.plan, c.levelTables(), all), err
 }
 
 func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*caseState, error) {

@@ -275,7 +275,7 @@ func (c *caseState) fillReportParties(who Caller, e *event) {
 
 // checkTargets verifies that the tasks, files and events that e refers to exist.
 func (c *caseState) checkTargets(e *event) error {
-	other := c.byID[e.Attrs["event"]]
+	target := c.byID[e.Attrs["event"]]
 	ok := true
 	switch e.What {
 	case reported:
@@ -293,10 +293,10 @@ func (c *caseState) checkTargets(e *event) error {
 		added := c.fileEvent(e.Attrs["sm3"])
 		ok = added != nil && (e.Unit == "" || added.Unit == e.Unit)
 	case Signed:
-		ok = other != nil && takesSignature(other.What) && c.signatureEvent(other) == nil
+		ok = target != nil && takesSignature(target.What) && c.signatureEvent(target) == nil
 	case Receipted:
-		ok = other != nil && other.What == reported &&
-			!slices.ContainsFunc(e.To, func(to string) bool { return !oneOf(to, other.To...) })
+		ok = target != nil && target.What == reported &&
+			!slices.ContainsFunc(e.To, func(to string) bool { return !oneOf(to, target.To...) })
 	case retested:
 		ok = e.Attrs["vulnerability"] == "" ||
 			slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool {
@@ -306,10 +306,10 @@ func (c *caseState) checkTargets(e *event) error {
 		_, err := parseNetworks(e.Text)
 		return err
 	case PublicCleared:
-		ok = other != nil && other == c.last(PublicDrafted)
+		ok = target != nil && target == c.last(PublicDrafted)
 	case Corrected:
-		ok = other != nil && other.origin() == c.here
-		if err := c.checkCorrection(e, other, ok); err != nil {
+		ok = target != nil && target.origin() == c.here
+		if err := c.checkCorrection(e, target, ok); err != nil {
 			return err
 		}
 	}

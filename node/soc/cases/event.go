@@ -126,12 +126,12 @@ func unmaskedContext(number string) []byte { return []byte("fengsui case v1 " + 
 // encrypted form, so this site's people can still read them.
 func (e *Engine) encode(ev event) ([]byte, error) {
 	if masked := e.maskTexts(ev.texts); ev.act.Case.Topic != topicLocal && !reflect.DeepEqual(masked, ev.texts) {
-		typed, err := json.Marshal(ev.texts)
+		original, err := json.Marshal(ev.texts)
 		if err != nil {
 			return nil, err
 		}
 		ev.texts = masked
-		ev.Unmasked = e.Log.Sealer.Seal(nil, typed, unmaskedContext(ev.act.Case.Key))
+		ev.Unmasked = e.Log.Sealer.Seal(nil, original, unmaskedContext(ev.act.Case.Key))
 	}
 	body, err := json.Marshal(ev)
 	if len(body) > wire.ActBodyBytesMax {
@@ -181,8 +181,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 	}
 	if a.Origin == e.Log.Site && ev.Unmasked != nil {
 		// on error the site has lost that key, and the masked texts stay
-		if typed, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil {
-			if err := json.Unmarshal(typed, &ev.texts); err != nil {
+		if original, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil {
+			if err := json.Unmarshal(original, &ev.texts); err != nil {
 				return nil, err
 			}
 		}

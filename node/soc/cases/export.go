@@ -36,7 +36,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	for _, ev := range c.allEvents {
 		// Any county can write under this number, and a forged receipt would invalidate the whole file.
 		if a := ev.act; a.Case.Topic != topicLocal && (a.Case.Home == c.Site || c.byID[a.ID] != nil) {
-			k := archivedEvent{
+			archived := archivedEvent{
 				ID:      a.ID,
 				Topic:   a.Case.Topic,
 				Home:    a.Case.Home,
@@ -44,8 +44,8 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 				Entered: a.At,
 				Event:   *ev,
 			}
-			k.Event.texts = e.maskTexts(ev.texts)
-			x.Events = append(x.Events, k)
+			archived.Event.texts = e.maskTexts(ev.texts)
+			x.Events = append(x.Events, archived)
 		}
 	}
 	return x, nil
@@ -55,14 +55,14 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 func (e *Export) Evaluate() (Row, []Clock, error) {
 	sites := []identity.Site{e.Site}
 	var events []*event
-	for _, k := range e.Events {
-		k.Event.act = acts.Act{
-			ID:     k.ID,
-			Case:   acts.Case{Topic: k.Topic, Home: k.Home, Key: e.Number},
-			Origin: k.Origin,
-			At:     k.Entered,
+	for _, archived := range e.Events {
+		archived.Event.act = acts.Act{
+			ID:     archived.ID,
+			Case:   acts.Case{Topic: archived.Topic, Home: archived.Home, Key: e.Number},
+			Origin: archived.Origin,
+			At:     archived.Entered,
 		}
-		events, sites = append(events, &k.Event), append(sites, k.Home, k.Origin)
+		events, sites = append(events, &archived.Event), append(sites, archived.Home, archived.Origin)
 	}
 	if slices.ContainsFunc(sites, func(s identity.Site) bool {
 		_, err := identity.ParseSite(s.String())
@@ -94,8 +94,8 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	c.replay()
 	var list []Clock
 	clocks := c.clocks()
-	for _, k := range clocks {
-		list = append(list, k.Clock)
+	for _, archived := range clocks {
+		list = append(list, archived.Clock)
 	}
 	return c.row(clocks), list, nil
 }

@@ -84,15 +84,15 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
-		own := len(slices.DeleteFunc(ch.ownFiles(), func(o *event) bool { return o.Unit != ev.Unit }))
-		if ch.Kind == KindRegister || own >= filesMax || ev.Unit != "" && own >= unitFilesMax {
+		fileCount := len(slices.DeleteFunc(ch.ownFiles(), func(o *event) bool { return o.Unit != ev.Unit }))
+		if ch.Kind == KindRegister || fileCount >= filesMax || ev.Unit != "" && fileCount >= unitFilesMax {
 			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",
 				filesMax, unitFilesMax)
 		}
 		ch.add(ev)
-		known, err := e.Log.Holds(ch.fileKey(f.SM3))
+		alreadyStored, err := e.Log.Holds(ch.fileKey(f.SM3))
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
-			if !known {
+			if !alreadyStored {
 				ch.extraActs = append(ch.extraActs, acts.Draft{
 					Case: ch.fileKey(f.SM3),
 					Body: append([]byte{byte(len(ch.extraActs))}, piece...),
@@ -137,8 +137,8 @@ func (c *caseState) files(who Caller) (list []File) {
 }
 
 // readFileContent joins the pieces of a file in the ledger. Each piece begins with its number.
-func (e *Engine) readFileContent(place acts.Case) (content []byte, pieces []acts.Act, err error) {
-	read, err := e.Log.Read(place)
+func (e *Engine) readFileContent(key acts.Case) (content []byte, pieces []acts.Act, err error) {
+	read, err := e.Log.Read(key)
 	if err != nil {
 		return nil, nil, err
 	}

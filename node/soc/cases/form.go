@@ -354,7 +354,7 @@ func inFormOrder(f *plan.Form, text map[string]string) (fields []FormItem) {
 
 // reports lists the documents that were sent. Each distinct text is one version, however many receivers it has.
 func (c *caseState) reports(who Caller) (list []Report) {
-	before := map[string]Report{}
+	previousByForm := map[string]Report{}
 	for _, e := range c.events {
 		if !e.hasForm() || c.form(e.Attrs["form"]) == nil {
 			continue
@@ -362,7 +362,7 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		f := c.form(e.Attrs["form"])
 		r := c.report(e)
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
-		old := before[f.EN]
+		old := previousByForm[f.EN]
 		r.Version = old.Version
 		r.Changed = old.Changed
 		if !slices.Equal(old.Fields, r.Fields) {
@@ -387,7 +387,7 @@ func (c *caseState) reports(who Caller) (list []Report) {
 			}
 		}
 		list = append(list, r)
-		before[f.EN] = r
+		previousByForm[f.EN] = r
 	}
 	return list
 }
@@ -405,17 +405,17 @@ func (c *caseState) report(e *event) Report {
 }
 
 func (c *caseState) document(r Report) Document {
-	p := Document{Report: r, Case: c.row(c.clocks())}
+	doc := Document{Report: r, Case: c.row(c.clocks())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
-		p.Path = c.path()
-		p.Vulnerabilities = c.vulnerabilities()
+		doc.Path = c.path()
+		doc.Vulnerabilities = c.vulnerabilities()
 	}
 	for _, t := range c.plan.Texts {
 		if t.Form == r.Form.ZH {
-			p.Template = t.Body
+			doc.Template = t.Body
 		}
 	}
-	return p
+	return doc
 }
 
 // basis is a snapshot of the case when a decision was made. It is stored with the decision, so that later events cannot
@@ -471,11 +471,11 @@ func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 		Who:   who.Person,
 		texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)},
 	}
-	for _, now := range c.draft(f, e) {
-		v, edited := in.Fields[now.Name]
-		if edited && in.Seen[now.Name] < now.Version && (now.Who != who.Person || now.Merged) &&
-			!strings.Contains(v, now.Value) {
-			e.Fields[now.Name], e.Merged = now.Value+"\n"+v, append(e.Merged, now.Name)
+	for _, current := range c.draft(f, e) {
+		v, edited := in.Fields[current.Name]
+		if edited && in.Seen[current.Name] < current.Version && (current.Who != who.Person || current.Merged) &&
+			!strings.Contains(v, current.Value) {
+			e.Fields[current.Name], e.Merged = current.Value+"\n"+v, append(e.Merged, current.Name)
 		}
 	}
 	return e

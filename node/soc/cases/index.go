@@ -72,13 +72,13 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 	return e.withIndex(ctx, func(x *index) {
 		if calendar := e.Plans.Calendar(); calendar != x.calendar {
 			x.calendar = calendar
-			for _, f := range x.entries {
-				x.stale[f] = true
+			for _, entry := range x.entries {
+				x.stale[entry] = true
 			}
 		}
 		if x.clock.needsRefresh(e.Clock) {
-			for _, f := range x.entries {
-				f.retryAt, x.stale[f] = time.Time{}, true
+			for _, entry := range x.entries {
+				entry.retryAt, x.stale[entry] = time.Time{}, true
 			}
 		}
 		for now := time.Now(); len(x.queue) > 0 && !x.queue[0].next.After(now); {
@@ -86,8 +86,8 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 			heap.Pop(&x.queue)
 		}
 		if len(x.stale) > 0 {
-			for f := range x.stale {
-				e.refresh(ctx, f)
+			for entry := range x.stale {
+				e.refresh(ctx, entry)
 			}
 			x.stale = map[*indexEntry]bool{}
 		}
@@ -97,8 +97,8 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 
 func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, err error) {
 	err = e.withIndex(ctx, func(x *index) {
-		if f := x.entries[number]; f != nil {
-			events = f.events
+		if entry := x.entries[number]; entry != nil {
+			events = entry.events
 		}
 	})
 	return events, err
@@ -111,14 +111,14 @@ func (e *Engine) indexAct(a acts.Act) {
 		a.Body = nil
 		ev = &event{act: a}
 	}
-	f := x.entries[number]
-	if f == nil {
-		f = &indexEntry{number: number, heapIndex: -1}
-		x.entries[number] = f
+	entry := x.entries[number]
+	if entry == nil {
+		entry = &indexEntry{number: number, heapIndex: -1}
+		x.entries[number] = entry
 	}
-	f.events = append(f.events, ev)
-	f.retryAt = time.Time{}
-	x.stale[f] = true
+	entry.events = append(entry.events, ev)
+	entry.retryAt = time.Time{}
+	x.stale[entry] = true
 	x.addUsage(ev, 1)
 	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
 		x.highest[series] = max(x.highest[series], n)
@@ -127,66 +127,66 @@ func (e *Engine) indexAct(a acts.Act) {
 
 // dropArchived forgets the events that have moved to the archive. If any event of a case has moved, its oldest has.
 func (i *index) dropArchived(held func(place uint64) bool) {
-	for number, f := range i.entries {
-		if held(f.events[0].act.Place) {
+	for number, entry := range i.entries {
+		if held(entry.events[0].act.Place) {
 			continue
 		}
-		for _, e := range f.events {
+		for _, e := range entry.events {
 			if !held(e.act.Place) {
 				i.addUsage(e, -1)
 			}
 		}
-		f.events = slices.DeleteFunc(slices.Clone(f.events), func(e *event) bool { return !held(e.act.Place) })
-		i.stale[f] = true
-		if len(f.events) == 0 {
-			i.schedule(f, time.Time{})
+		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(e *event) bool { return !held(e.act.Place) })
+		i.stale[entry] = true
+		if len(entry.events) == 0 {
+			i.schedule(entry, time.Time{})
 			delete(i.entries, number)
-			delete(i.stale, f)
-			delete(i.pending, f)
+			delete(i.stale, entry)
+			delete(i.pending, entry)
 		}
 	}
 }
 
 // refresh recomputes a case's row and next due time.
-func (e *Engine) refresh(ctx context.Context, f *indexEntry) {
+func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 	x := &e.index
-	delete(x.pending, f)
-	c, err := e.replayCase(ctx, f.number, f.events)
+	delete(x.pending, entry)
+	c, err := e.replayCase(ctx, entry.number, entry.events)
 	if err != nil { // the rest of the case may be in a part of the archive that this node has not read yet
 		if !errors.Is(err, ErrUnknown) {
-			e.Log.Logger.Error("a case cannot be shown", "case", f.number, "error", err)
+			e.Log.Logger.Error("a case cannot be shown", "case", entry.number, "error", err)
 		}
-		x.schedule(f, time.Now().Add(archiveRetryDelay))
+		x.schedule(entry, time.Now().Add(archiveRetryDelay))
 		return
 	}
-	if n := len(c.allEvents) - len(c.events); n > f.ignored {
+	if n := len(c.allEvents) - len(c.events); n > entry.ignored {
 		e.Log.Logger.Warn(
 			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
-			"case", f.number, "events", n)
-		e.ignored.Add(uint64(n - f.ignored))
-		f.ignored = n
+			"case", entry.number, "events", n)
+		e.ignored.Add(uint64(n - entry.ignored))
+		entry.ignored = n
 	}
 	clocks := c.clocks()
 	if c.concerns(c.here) {
-		f.row = new(c.row(clocks))
-		f.order = f.row.sortKey()
+		entry.row = new(c.row(clocks))
+		entry.order = entry.row.sortKey()
 	}
 	due, next := c.dueJobs(clocks)
-	if len(due) > 0 && f.retryAt.After(c.now) {
-		next = earliest(next, f.retryAt)
+	if len(due) > 0 && entry.retryAt.After(c.now) {
+		next = earliest(next, entry.retryAt)
 	} else if len(due) > 0 {
-		x.pending[f] = true
+		x.pending[entry] = true
 	}
-	x.schedule(f, next)
+	x.schedule(entry, next)
 }
 
-func (i *index) schedule(f *indexEntry, next time.Time) {
-	if f.heapIndex >= 0 {
-		heap.Remove(&i.queue, f.heapIndex)
+func (i *index) schedule(entry *indexEntry, next time.Time) {
+	if entry.heapIndex >= 0 {
+		heap.Remove(&i.queue, entry.heapIndex)
 	}
-	f.next = next
+	entry.next = next
 	if !next.IsZero() {
-		heap.Push(&i.queue, f)
+		heap.Push(&i.queue, entry)
 	}
 }
 
@@ -202,14 +202,14 @@ func (h dueHeap) Swap(i, j int) {
 }
 
 func (h *dueHeap) Push(v any) {
-	if f, ok := v.(*indexEntry); ok {
-		f.heapIndex, *h = len(*h), append(*h, f)
+	if entry, ok := v.(*indexEntry); ok {
+		entry.heapIndex, *h = len(*h), append(*h, entry)
 	}
 }
 
 func (h *dueHeap) Pop() any {
 	last := len(*h) - 1
-	f := (*h)[last]
-	f.heapIndex, *h = -1, slices.Delete(*h, last, last+1)
-	return f
+	entry := (*h)[last]
+	entry.heapIndex, *h = -1, slices.Delete(*h, last, last+1)
+	return entry
 }

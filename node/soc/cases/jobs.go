@@ -37,7 +37,7 @@ func (c *caseState) isDue(at time.Time) bool {
 
 // dueJobs returns the jobs that are due, and the next time at which the case changes without a new event.
 func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
-	later := func(t time.Time) {
+	wakeAt := func(t time.Time) {
 		if t.After(c.now) {
 			next = earliest(next, t)
 		}
@@ -55,22 +55,22 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 		for _, k := range clocks {
 			all = append(all, c.reminderJobs(k)...)
 			if k.isOpen() && !k.Due.IsZero() {
-				later(k.Due.Add(time.Nanosecond))
+				wakeAt(k.Due.Add(time.Nanosecond))
 			}
 		}
 	}
 	if end := c.closingEvent(); end != nil {
 		all = append(all, job{at: end.act.At.Add(archiveAfter)})
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
-		later(plan.Midnight(c.now).AddDate(0, 0, 1))
+		wakeAt(plan.Midnight(c.now).AddDate(0, 0, 1))
 	}
-	for _, ch := range all {
-		if done[ch.key] {
+	for _, j := range all {
+		if done[j.key] {
 			continue
 		}
-		later(ch.at)
-		if c.isDue(ch.at) {
-			due = append(due, ch)
+		wakeAt(j.at)
+		if c.isDue(j.at) {
+			due = append(due, j)
 		}
 	}
 	return due, next
@@ -116,9 +116,9 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		})
 		return n
 	}
-	ours := responsibleDepth == depth(c.here)
+	responsibleHere := responsibleDepth == depth(c.here)
 	end := cmp.Or(k.Due, k.Alarm)
-	if ours && !k.Again.IsZero() {
+	if responsibleHere && !k.Again.IsZero() {
 		add("again", k.Again, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
 			add("missed", c.after(k.Again, k.derived.Rule.Again), "：两次没有续报", "two in a row were missed").Leader = true
@@ -128,15 +128,15 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock {
 		return list
 	}
-	if ours && len(k.derived.EscalateTo) > 0 {
+	if responsibleHere && len(k.derived.EscalateTo) > 0 {
 		add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...).Urgent = true
 	}
-	if ours && k.State == Running && !k.Due.IsZero() {
+	if responsibleHere && k.State == Running && !k.Due.IsZero() {
 		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
 		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due),
 			k.derived.From).Left = plan.HalfLeft
 	}
-	if ours && !end.IsZero() {
+	if responsibleHere && !end.IsZero() {
 		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
 		n.Duty = true
 		n.Leader = true
@@ -160,7 +160,7 @@ func receiptFor(e *event, units []Unit) *event {
 // updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
 // actions.
 func (c *caseState) updateJobs() (list []job) {
-	home, open := c.here == c.Site, c.closingEvent() == nil
+	isOwnCase, open := c.here == c.Site, c.closingEvent() == nil
 	for _, e := range c.events {
 		var n *Notice
 		addressed := e.What == reported && c.tree.Above(c.here, e.origin()) &&
@@ -170,17 +170,17 @@ func (c *caseState) updateJobs() (list []job) {
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
 		case !open || c.Kind.isBroadcast():
-		case c.Kind == KindTicket && home && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
+		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
 			c.first(assessed) == nil:
 			n = &Notice{
 				Title:   Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
 				Duty:    true,
 				Analyst: true,
 			}
-		case c.Kind == KindTicket && home && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" &&
+		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" &&
 			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
-		case home && (e.Unit != "" || e.origin() != c.here) &&
+		case isOwnCase && (e.Unit != "" || e.origin() != c.here) &&
 			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
 			c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
@@ -193,12 +193,12 @@ func (c *caseState) updateJobs() (list []job) {
 	if !open || !c.tree.Contains(c.here, c.Site) {
 		return list
 	}
-	return append(list, c.listReminders()...)
+	return append(list, c.stepAndTaskJobs()...)
 }
 
-// listReminders returns the notifications for people at this site whose step is next, or whose task is due.
-func (c *caseState) listReminders() (list []job) {
-	home := c.here == c.Site
+// stepAndTaskJobs returns the notifications for people at this site whose step is next, or whose task is due.
+func (c *caseState) stepAndTaskJobs() (list []job) {
+	isOwnCase := c.here == c.Site
 	for _, ch := range c.chains() {
 		if i := ch.next(); i > 0 && i < len(ch.steps) && ch.taken[0] != nil && c.isRoleAt(ch.steps[i].Who, c.here) {
 			s := ch.steps[i]
@@ -208,7 +208,7 @@ func (c *caseState) listReminders() (list []job) {
 		}
 	}
 	for _, t := range c.tasks("") {
-		if home && t.Done.IsZero() && !t.Due.IsZero() {
+		if isOwnCase && t.Done.IsZero() && !t.Due.IsZero() {
 			list = append(list, job{
 				key:    "task/" + t.ID,
 				at:     t.Due,
@@ -227,20 +227,20 @@ const maxClearingReminderDelay = 24 * time.Hour
 
 // deliveryJobs delivers an announcement to this site and its units, and reminds those who have not confirmed it.
 func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
-	a := c.announcement()
-	if a == nil || !c.isAddressedTo(c.here) {
+	announcement := c.announcement()
+	if announcement == nil || !c.isAddressedTo(c.here) {
 		return nil
 	}
 	title := Word{"保障期通知", "a period is announced"}
 	if colour := c.colour(); c.Kind == KindWarning {
-		title = Word{c.localize("event", a.What).ZH + "：" + colour.ZH + "色", a.What + ": " + colour.EN}
+		title = Word{c.localize("event", announcement.What).ZH + "：" + colour.ZH + "色", announcement.What + ": " + colour.EN}
 	}
-	if key := "receipt/" + a.id(); !done[key] {
-		list = append(list, job{key: key, receipt: receiptFor(a, nil)})
+	if key := "receipt/" + announcement.id(); !done[key] {
+		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})
 		if len(c.Targets) == 0 ||
 			slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, c.here) }) {
 			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
-				list = append(list, job{key: key, receipt: receiptFor(a, units)})
+				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}
 		}
 		return list // the recipients of the notices follow from these receipts
@@ -263,10 +263,10 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	everybody := func(Receiver) bool { return true }
 	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
-	addNotice("news/"+a.id(), time.Time{}, title, everybody)
-	if at := c.after(a.At, c.plan.Warning.Remind); !at.IsZero() &&
-		(c.closingEvent() == nil || c.closingEvent() == a && c.now.Sub(at) < maxClearingReminderDelay) {
-		key := "remind/" + a.id()
+	addNotice("news/"+announcement.id(), time.Time{}, title, everybody)
+	if at := c.after(announcement.At, c.plan.Warning.Remind); !at.IsZero() &&
+		(c.closingEvent() == nil || c.closingEvent() == announcement && c.now.Sub(at) < maxClearingReminderDelay) {
+		key := "remind/" + announcement.id()
 		if n := addNotice(key, at, reminder, everybody); !done[key] && !at.After(c.now) {
 			n.People = c.unconfirmedPeople()
 		}

@@ -81,8 +81,8 @@ func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 				strings.ToLower(f.Text)))
 }
 
-// addEnds adds a step's addresses and asset to the row, without duplicates.
-func (r *Row) addEnds(hop Hop) {
+// addEndpoints adds a step's addresses and asset to the row, without duplicates.
+func (r *Row) addEndpoints(hop Hop) {
 	add := func(list []string, v string) []string {
 		if v == "" || slices.Contains(list, v) {
 			return list
@@ -130,7 +130,7 @@ func (f *Filter) check(who Caller) error {
 // walk calls each for the matching rows of the ledger and the archive, the newest first. It returns the number of open
 // cases and, if it stopped after decoding maxArchiveRows, the sort key at which it stopped.
 func (e *Engine) walk(
-	ctx context.Context, who Caller, f Filter, maxArchiveRows int, each func(*Row) bool,
+	ctx context.Context, who Caller, f Filter, maxArchiveRows int, yield func(*Row) bool,
 ) (open int, stoppedAt string, err error) {
 	if err := f.check(who); err != nil {
 		return 0, "", err
@@ -166,11 +166,11 @@ func (e *Engine) walk(
 		return 0, "", err
 	}
 	slices.SortFunc(live, func(a, b listed) int { return cmp.Compare(b.order, a.order) })
-	more, shown := true, ""
-	downTo := func(order string) {
+	more, lastLiveOrder := true, ""
+	emitLiveDownTo := func(order string) {
 		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {
-			more = each(new(live[0].row.redactFor(who)))
-			shown = live[0].order
+			more = yield(new(live[0].row.redactFor(who)))
+			lastLiveOrder = live[0].order
 		}
 	}
 	var readErr error
@@ -182,9 +182,9 @@ func (e *Engine) walk(
 				return false
 			}
 			order := r.sortKey()
-			downTo(order)
-			if more && order != shown && wanted(&r) {
-				more = each(new(r.redactFor(who)))
+			emitLiveDownTo(order)
+			if more && order != lastLiveOrder && wanted(&r) {
+				more = yield(new(r.redactFor(who)))
 			}
 			maxArchiveRows--
 			if more && maxArchiveRows == 0 {
@@ -193,7 +193,7 @@ func (e *Engine) walk(
 			return more
 		})
 	}
-	downTo("")
+	emitLiveDownTo("")
 	return open, stoppedAt, errors.Join(err, readErr)
 }
 
@@ -298,15 +298,15 @@ func (c *Conduct) faults() int { return c.Late + c.Missing + c.False + c.Withhel
 // Conduct summarizes how offices and units have reported the matching incidents, ordered by most faults first.
 func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, error) {
 	list := []Conduct{}
-	places := map[addressee]int{}
+	indexOf := map[addressee]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
 		for _, c := range r.Conduct {
 			key := addressee{c.Site, c.Who.EN}
-			if _, ok := places[key]; !ok {
-				places[key], list = len(list), append(list, Conduct{Site: c.Site, Who: c.Who})
+			if _, ok := indexOf[key]; !ok {
+				indexOf[key], list = len(list), append(list, Conduct{Site: c.Site, Who: c.Who})
 			}
-			sum := &list[places[key]]
+			sum := &list[indexOf[key]]
 			sum.OnTime = sum.OnTime + c.OnTime
 			sum.Delayed = sum.Delayed + c.Delayed
 			sum.Late = sum.Late + c.Late

@@ -175,10 +175,10 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	}
 	for _, p := range patterns {
 		in := entryOf(p)
-		elsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
+		offeredElsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
 			responseStarted, responseEnded, plan.StepDone)
 		happened := !oneOf(in.What, "state", released) && !undone[in.What] && c.lastLike(in) != nil
-		if !elsewhere && !happened &&
+		if !offeredElsewhere && !happened &&
 			!slices.ContainsFunc(list, func(o Entry) bool { return reflect.DeepEqual(o, in) }) {
 			list = append(list, in)
 		}

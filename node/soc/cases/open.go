@@ -116,12 +116,12 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{name, name}, false
 }
 
-func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
+func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) {
 	h := &head{
 		Kind:       in.Kind,
 		Site:       cmp.Or(in.Site, e.Log.Site),
-		Plan:       p.Digest,
-		Opened:     time.Now().In(p.Zone),
+		Plan:       edition.Digest,
+		Opened:     time.Now().In(edition.Zone),
 		Title:      fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
 		Address:    in.Address,
 		Source:     cmp.Or(in.Source, "hand"),
@@ -144,13 +144,13 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	h.Unit, listed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
 	maps.Copy(attrs, in.Facts)
-	facts, err := normalizeAttrs(p.Plan, attrs)
+	facts, err := normalizeAttrs(edition.Plan, attrs)
 	if err != nil {
 		return nil, err
 	}
-	h.Colour, h.Facts = facts["colour"], assetFacts(p.Plan, h.Asset)
+	h.Colour, h.Facts = facts["colour"], assetFacts(edition.Plan, h.Asset)
 	for key, v := range facts {
-		if _, ok := p.Fact(key); ok || key == "class" {
+		if _, ok := edition.Fact(key); ok || key == "class" {
 			h.Facts[key] = v
 		} else if key != "colour" {
 			return nil, invalidf("the plan asks no %.60q", key)
@@ -168,8 +168,8 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
-		h.Mode, h.From, h.Until = cmp.Or(p.StoredName("mode", in.Mode), "key_period"),
-			plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
+		h.Mode, h.From, h.Until = cmp.Or(edition.StoredName("mode", in.Mode), "key_period"),
+			plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone)), plan.Midnight(in.Until.In(edition.Zone))
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
@@ -210,9 +210,9 @@ func (e *Engine) checkSites(h *head) error {
 // assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
-	is := map[string]bool{"cii": a.CII, "especially_important": a.Vital, "important": a.Important, a.Data: a.Data != ""}
+	applies := map[string]bool{"cii": a.CII, "especially_important": a.Vital, "important": a.Important, a.Data: a.Data != ""}
 	for _, f := range p.Facts {
-		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return is[w.EN] }); i >= 0 {
+		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return applies[w.EN] }); i >= 0 {
 			facts[f.EN] = f.Values[i].EN
 		}
 	}
@@ -275,6 +275,6 @@ func (e *Engine) numberFloor(opened time.Time) (int, error) {
 	if err != nil || at.Year() != opened.Year() {
 		return 0, err
 	}
-	const above, step = 1_000_000, time.Second / 50
-	return above + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
+	const base, step = 1_000_000, time.Second / 50
+	return base + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
 }

@@ -31,7 +31,7 @@ type quotaKey struct {
 
 // quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
 // smaller quotas of their own.
-func (c *caseState) quotaOf(origin identity.Site, e *event) (s quotaKey, limit int) {
+func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit int) {
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != Recorded:
 		return quotaKey{county, "played"}, costlyEventsMax
@@ -48,7 +48,7 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (s quotaKey, limit i
 func (c *caseState) refuseExcess(e *event) *Refusal {
 	placed := *e
 	placed.act.Origin = c.here
-	if s, limit := c.quotaOf(c.here, &placed); c.shares[s] >= limit {
+	if key, limit := c.quotaOf(c.here, &placed); c.quotaUsed[key] >= limit {
 		return refusal("本级在这件事里的记录已到上限", "this site has entered as many events as a case takes")
 	}
 	if e.Unit == "" || e.What == confirmed {
@@ -68,9 +68,9 @@ func (c *caseState) refuseExcess(e *event) *Refusal {
 	return nil
 }
 
-func (c *caseState) count(fits func(*event) bool) (n int) {
+func (c *caseState) count(match func(*event) bool) (n int) {
 	for _, e := range c.events {
-		if fits(e) {
+		if match(e) {
 			n++
 		}
 	}
@@ -83,8 +83,8 @@ type storageUsage struct{ events, files int64 }
 // addUsage adds an event to its unit's usage, or subtracts it if sign is -1.
 func (i *index) addUsage(e *event, sign int64) {
 	if e.usage != (storageUsage{}) {
-		w := i.unitUsage[e.Unit]
-		i.unitUsage[e.Unit] = storageUsage{w.events + sign*e.usage.events, w.files + sign*e.usage.files}
+		usage := i.unitUsage[e.Unit]
+		i.unitUsage[e.Unit] = storageUsage{usage.events + sign*e.usage.events, usage.files + sign*e.usage.files}
 	}
 }
 
@@ -94,11 +94,11 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 		if ev.Unit == "" || ev.What == confirmed {
 			continue
 		}
-		var w storageUsage
-		if err := e.withIndex(ctx, func(x *index) { w = x.unitUsage[ev.Unit] }); err != nil {
+		var usage storageUsage
+		if err := e.withIndex(ctx, func(x *index) { usage = x.unitUsage[ev.Unit] }); err != nil {
 			return err
 		}
-		if w.events >= unitEventBytesMax || ev.File != nil && ev.File.Here && w.files >= unitFileBytesMax {
+		if usage.events >= unitEventBytesMax || ev.File != nil && ev.File.Here && usage.files >= unitFileBytesMax {
 			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心",
 				"the unit has used its share until its cases are archived: telephone the centre")
 		}

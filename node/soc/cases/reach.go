@@ -47,8 +47,8 @@ type Outcome struct {
 }
 
 func (o *Outcome) state() string {
-	some := func(ways func(Recipient) []string) bool {
-		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(ways(r)) > 0 })
+	some := func(routes func(Recipient) []string) bool {
+		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(routes(r)) > 0 })
 	}
 	switch {
 	case some(func(r Recipient) []string { return r.Via }):
@@ -120,14 +120,14 @@ func (c *caseState) reachJobs(done map[string]bool) []job {
 	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
 		return nil
 	}
-	ch := job{key: "reach/" + sent.id(), sent: sent}
+	j := job{key: "reach/" + sent.id(), sent: sent}
 	if report := c.lastReach(sent); report != nil {
-		ch.at = report.Reach.Next
-		if ch.at.IsZero() {
+		j.at = report.Reach.Next
+		if j.at.IsZero() {
 			return nil
 		}
 	}
-	return []job{ch}
+	return []job{j}
 }
 
 // reachReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and

@@ -129,7 +129,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	out.Approval = r.Approval
 	if who.Staff {
 		for _, s := range r.Sums {
-			out.Sums = append(out.Sums, sumUp(r, s, out.Records, units))
+			out.Sums = append(out.Sums, summarizeRecords(r, s, out.Records, units))
 		}
 	}
 	if site != c.here {

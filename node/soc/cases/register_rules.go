@@ -74,9 +74,9 @@ func missingFields(r *plan.RecordList, fields map[string]string) []string {
 }
 
 // currentRecord returns the first matching record of this site that has not been replaced, or nil.
-func (c *caseState) currentRecord(fits func(*event) bool) *event {
+func (c *caseState) currentRecord(match func(*event) bool) *event {
 	all := c.records(c.here)
-	if i := slices.IndexFunc(all, fits); i >= 0 {
+	if i := slices.IndexFunc(all, match); i >= 0 {
 		return all[i]
 	}
 	return nil

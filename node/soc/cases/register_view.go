@@ -158,7 +158,7 @@ func (e *Engine) columnsOf(
 	return list, nil
 }
 
-func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
+func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
 	rows := map[string]RecordSum{}
 	column := r.Column(s.By)
 	for _, v := range valuesOf(column, units) {

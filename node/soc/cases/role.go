@@ -106,11 +106,11 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 		return ""
 	}
 	var allowed []string
-	j := c.toEvalEvent(e)
+	evalEvent := c.toEvalEvent(e)
 	for _, r := range c.plan.Roles {
-		j.By = r.EN
+		evalEvent.By = r.EN
 		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase,
-			j); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
+			evalEvent); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
 			allowed = append(allowed, r.EN)
 		}
 	}

@@ -22,11 +22,11 @@ const (
 // due.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	slow := goroutines.Group{Stop: cancel}
+	background := goroutines.Group{Stop: cancel}
 	closed := make(chan []*caseState, 1)
-	defer slow.Wait()
+	defer background.Wait()
 	defer cancel()
-	slow.Go(func() { e.runBackground(ctx, closed) })
+	background.Go(func() { e.runBackground(ctx, closed) })
 	for {
 		changed := e.Log.Ledger.Watch()
 		wait, err := e.runRound(ctx, closed)
@@ -75,29 +75,29 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 		if len(x.queue) > 0 {
 			wait = min(wait, time.Until(x.queue[0].next))
 		}
-		for f := range x.pending {
+		for entry := range x.pending {
 			wait = min(wait, leaderPoll)
 			if !isLeader || len(pending) == maxCasesPerRound {
 				break
 			}
 			// the event of a completed job clears retryAt
-			pending[f.number] = f.events
-			f.retryAt = time.Now().Add(jobRetryDelay)
-			x.stale[f] = true
-			if f.row != nil && e.limiter.wait(f.row.Site) > 0 {
-				f.retryAt = f.retryAt.Add(e.limiter.wait(f.row.Site))
+			pending[entry.number] = entry.events
+			entry.retryAt = time.Now().Add(jobRetryDelay)
+			x.stale[entry] = true
+			if entry.row != nil && e.limiter.wait(entry.row.Site) > 0 {
+				entry.retryAt = entry.retryAt.Add(e.limiter.wait(entry.row.Site))
 			}
 		}
 	}); err != nil || len(pending) == 0 {
 		return wait, err
 	}
-	var w jobBatch
+	var batch jobBatch
 	for number, events := range pending {
 		c, replayErr := e.replayCase(ctx, number, events)
 		if err = errors.Join(err, replayErr); replayErr != nil || e.limiter.wait(c.Site) > 0 {
 			continue
 		}
-		if jobCount := w.add(c); c.wasAbove(c.here, c.Site[:6]) {
+		if jobCount := batch.add(c); c.wasAbove(c.here, c.Site[:6]) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.wait(c.Site) > 0 {
 				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",
@@ -105,13 +105,13 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 			}
 		}
 	}
-	if len(w.closed) > 0 {
+	if len(batch.closed) > 0 {
 		select {
-		case closed <- w.closed:
+		case closed <- batch.closed:
 		default: // the archiver is busy; they are retried later
 		}
 	}
-	return 0, errors.Join(err, w.err, e.runJobs(ctx, &w))
+	return 0, errors.Join(err, batch.err, e.runJobs(ctx, &batch))
 }
 
 // jobBatch holds the jobs of one round.
@@ -129,24 +129,24 @@ func (b *jobBatch) add(c *caseState) int {
 	receipts := &change{caseState: c}
 	marks := &change{caseState: c}
 	row := c.row(clocks)
-	for _, ch := range due {
-		switch n := ch.notice; {
-		case ch.sent != nil:
-			receipt, err := c.reachReceipt(ch.sent)
+	for _, j := range due {
+		switch n := j.notice; {
+		case j.sent != nil:
+			receipt, err := c.reachReceipt(j.sent)
 			b.err = errors.Join(b.err, err)
 			if receipt != nil {
 				receipts.add(receipt)
 			}
-		case ch.receipt != nil:
-			ch.receipt.JobKey = ch.key
-			receipts.add(ch.receipt)
+		case j.receipt != nil:
+			j.receipt.JobKey = j.key
+			receipts.add(j.receipt)
 		case n != nil:
-			mark := &event{What: notified, JobKey: ch.key}
+			mark := &event{What: notified, JobKey: j.key}
 			if n.Clock {
 				mark.Text = n.Title.ZH
 			}
 			marks.add(mark)
-			n.Key, n.Case = c.number+"/"+ch.key, row
+			n.Key, n.Case = c.number+"/"+j.key, row
 			if n.Duty || len(n.Units)+len(n.People) > 0 {
 				b.notices = append(b.notices, *n)
 			}
@@ -160,14 +160,14 @@ func (b *jobBatch) add(c *caseState) int {
 
 // runJobs sends notices before it records them as sent. If the leader fails in between, a notice is sent again, which
 // its idempotency key makes harmless.
-func (e *Engine) runJobs(ctx context.Context, w *jobBatch) error {
-	receiptErr := e.commitChanges(ctx, w.receipts)
-	if len(w.notices) > 0 {
-		if err := e.Notify(ctx, w.notices); err != nil {
+func (e *Engine) runJobs(ctx context.Context, batch *jobBatch) error {
+	receiptErr := e.commitChanges(ctx, batch.receipts)
+	if len(batch.notices) > 0 {
+		if err := e.Notify(ctx, batch.notices); err != nil {
 			return errors.Join(receiptErr, err)
 		}
 	}
-	return errors.Join(receiptErr, e.commitChanges(ctx, w.marks))
+	return errors.Join(receiptErr, e.commitChanges(ctx, batch.marks))
 }
 
 func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {

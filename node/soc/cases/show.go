@@ -56,9 +56,9 @@ func (c *caseState) row(clocks []clock) Row {
 			r.Answered = earliest(r.Answered, e.At)
 		}
 	}
-	r.addEnds(Hop{Target: c.Address, Asset: c.Asset.Name})
+	r.addEndpoints(Hop{Target: c.Address, Asset: c.Asset.Name})
 	for _, hop := range c.path() {
-		r.addEnds(hop)
+		r.addEndpoints(hop)
 		if hop.Group != "" {
 			r.Groups = append(r.Groups, hop.Group)
 		}
@@ -130,12 +130,12 @@ func (c *caseState) stages() (list []Phase) {
 		add("进行", "in force", c.zeroIfFuture(c.Until.AddDate(0, 0, 1)))
 		add("总结", "review", c.closingEvent().time())
 	}
-	now := len(list)
-	for now > 0 && list[now-1].At.IsZero() {
-		now--
+	current := len(list)
+	for current > 0 && list[current-1].At.IsZero() {
+		current--
 	}
-	if now < len(list) && c.closingEvent() == nil {
-		list[now].Now = true
+	if current < len(list) && c.closingEvent() == nil {
+		list[current].Now = true
 	}
 	return list
 }
@@ -219,10 +219,10 @@ type reachKey struct{ sent, state string }
 func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lines := []Line{}
 	objections := c.objections()
-	reach := reachKey{}
+	lastStatus := reachKey{}
 	for _, e := range c.events {
-		amongReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
+		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
+		if shownWithReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
 			!c.canRead(who, e) {
 			continue
 		}
@@ -244,12 +244,12 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 			Unsigned:  e.act.Unsigned,
 		}
 		if e.Reach != nil {
-			now := reachKey{e.Attrs["event"], e.Reach.State}
-			l.What, l.Text = reachTexts[now.state], ""
-			if l.What == (Word{}) || now == reach {
+			status := reachKey{e.Attrs["event"], e.Reach.State}
+			l.What, l.Text = reachTexts[status.state], ""
+			if l.What == (Word{}) || status == lastStatus {
 				continue
 			}
-			reach = now
+			lastStatus = status
 		}
 		for key, v := range e.Attrs {
 			l.Attrs[key] = localizeValue(c.plan, key, v)
@@ -316,7 +316,7 @@ func (c *caseState) showStaff(who Caller, v *View, sites []identity.Site) {
 	for _, network := range c.attackers() {
 		v.Attackers = append(v.Attackers, network.String())
 	}
-	v.Advice, v.Preview = advise(c.plan, c.tables(), v.Facts), c.preview
+	v.Advice, v.Preview = advise(c.plan, c.levelTables(), v.Facts), c.preview
 	if draft := c.last(PublicDrafted); draft != nil {
 		cleared := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
@@ -340,7 +340,7 @@ func (c *caseState) showStaff(who Caller, v *View, sites []identity.Site) {
 	}
 }
 
-func (c *caseState) tables() []plan.Table {
+func (c *caseState) levelTables() []plan.Table {
 	if c.Kind == KindWarning {
 		return c.plan.Warning.Tables
 	}

@@ -50,12 +50,12 @@ func (c *caseState) colourOf(e *event) plan.Colour {
 // nextAnnouncement returns the announcement that would follow from the proposal. Proposing the colour in force means
 // proposing to clear the warning.
 func (c *caseState) nextAnnouncement() string {
-	switch now, next := c.colour().Level, c.nextColour().Level; {
+	switch current, next := c.colour().Level, c.nextColour().Level; {
 	case c.announcement() == nil:
 		return warningIssued
-	case next < now || c.proposal() == nil:
+	case next < current || c.proposal() == nil:
 		return warningRaised
-	case next > now:
+	case next > current:
 		return warningLowered
 	}
 	return warningCleared
@@ -259,20 +259,20 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 		}
 	}
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
-		about := c.addresseesOf(e)
+		affected := c.addresseesOf(e)
 		switch own := (addressee{e.origin(), e.Unit}); {
 		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
 			continue
-		case len(about) > 0:
+		case len(affected) > 0:
 		case e.What == Reminded:
-			about = slices.Collect(maps.Keys(all))
+			affected = slices.Collect(maps.Keys(all))
 		default:
-			about = append(about, own)
+			affected = append(affected, own)
 			if all[own] == nil { // a unit that the directory does not have
 				add(own.site, Unit{own.unit, own.unit}, e.At)
 			}
 		}
-		for _, key := range about {
+		for _, key := range affected {
 			if r := all[key]; r != nil && c.tree.Carried(e.origin(), key.site) {
 				r.apply(e)
 			}
@@ -359,7 +359,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
 	add := func(p Addressee) int {
-		if _, twice := byCode[p.code()]; !twice {
+		if _, seen := byCode[p.code()]; !seen {
 			byCode[p.code()] = len(list)
 			list = append(list, Confirmation{Code: p.code(), Name: p.Name, Unit: p.Unit, addressee: p})
 		}
@@ -371,7 +371,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	for _, p := range people {
 		add(p)
 	}
-	note := func(i int, at time.Time, via string) {
+	markConfirmed := func(i int, at time.Time, via string) {
 		if list[i].Confirmed.IsZero() {
 			list[i].Confirmed, list[i].Via = at, via
 		}
@@ -380,7 +380,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	for _, e := range c.ownConfirmations() {
 		for _, to := range e.To {
 			if i, ok := byCode[to]; ok {
-				note(i, e.At, cmp.Or(e.Attrs["via"], byPhone))
+				markConfirmed(i, e.At, cmp.Or(e.Attrs["via"], byPhone))
 			}
 		}
 		if len(e.To) == 0 {
@@ -389,7 +389,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 				unit, _ := findUnit(units, e.Unit)
 				i = add(Addressee{Account: e.Who.Name, Name: cmp.Or(e.Who.Full, e.Who.Name), Unit: unit.Name})
 			}
-			note(i, e.At, "")
+			markConfirmed(i, e.At, "")
 		}
 	}
 	return list
