@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// hopsOfGroups returns the attack steps for alert groups within a subtree, the earliest first, and the site of the
-// first group named.
+// hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first, and the site of the first group
+// named. It fails if a group is outside the subtree of within.
 func (e *Engine) hopsOfGroups(
 	ctx context.Context, within identity.Site, groups []string,
 ) (hops []Hop, first identity.Site, err error) {
@@ -24,7 +24,8 @@ func (e *Engine) hopsOfGroups(
 		if !e.Lineage.Contains(within, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
 		}
-		// an alert names the asset at its own site's end, which is not the target here
+		// An alert names the asset at its own site's end of the attack. If that end is not the target, the name does
+		// not apply.
 		if e.affectedAddress(site, hop) != hop.Target {
 			hop.Asset = ""
 		}
@@ -37,8 +38,8 @@ func (e *Engine) hopsOfGroups(
 	return hops, first, nil
 }
 
-// affectedAddress returns the site's own address in an attack. For alerts without roles that is the target, unless only
-// the source is a known asset.
+// affectedAddress returns the site's own address in an attack. If the alerts do not identify it, it is the target,
+// unless only the source is a known asset.
 func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	if hop.Own != "" {
 		return hop.Own
@@ -51,6 +52,8 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	return hop.Target
 }
 
+// addHops adds an event for each attack step. A new step is dated at the time of its alerts. A step that the case
+// already has is recorded as an update with its new count.
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
 		e := &event{

@@ -23,6 +23,8 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
+	// The built-in rules come first. Register records, and events that the plan does not evaluate, need no further
+	// checks.
 	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e),
 		c.refuseExcess(e)); r != nil || !c.isEvaluated(e) || e.What == Recorded {
 		return r
@@ -41,7 +43,8 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 
 func readOnly() *Refusal { return refusal("已经归档，只能查看", "it is closed and read-only") }
 
-// isPermitted reports whether the caller may enter this kind of event. Only a unit's users are restricted.
+// isPermitted reports whether the caller may enter this kind of event. Staff may enter any. Users of a unit (an
+// organisation that the site looks after) are restricted.
 func (c *caseState) isPermitted(who Caller, e *event) bool {
 	switch {
 	case who.Staff:
@@ -57,6 +60,7 @@ func (c *caseState) isPermitted(who Caller, e *event) bool {
 		c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
 }
 
+// refuseUntil returns a refusal that names the event that must happen first.
 func (c *caseState) refuseUntil(what string) *Refusal {
 	return &Refusal{Message: Word{"前序步骤未完成", string(eval.WrongOrder)}, Needs: c.localize("event", what)}
 }
@@ -76,6 +80,7 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 		return refusal("级别没有变", "it has that level")
 	case c.Kind == KindIncident && (e.What == regraded || c.inChain(e.What)) && c.grading() == nil:
 		return c.refuseUntil(c.gradedBy())
+	// Only a regrading may state a level other than the current one.
 	case e.What != regraded && c.grading() != nil && c.isEvaluated(e) &&
 		!oneOf(e.Attrs["level"], "", c.grading().Attrs["level"]):
 		return c.refuseUntil(regraded)
@@ -141,6 +146,8 @@ func (c *caseState) refuseClosing() *Refusal {
 		return c.refuseUntil(Summarised)
 	}
 	for _, k := range c.view.Clocks {
+		// k is a deadline. Rule.Done lists the events that meet it, and is empty for a report. May marks it as
+		// optional.
 		if len(k.Rule.Done) > 0 && !k.Done() && !k.May && !k.Due.Ends().IsZero() {
 			r := c.refuseUntil(k.Rule.Done[0].Event)
 			r.Clause = k.Clause
@@ -189,6 +196,7 @@ func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 	if formErr != nil {
 		return e, formErr
 	}
+	// A caller may record another role's decision only by naming, in Stated, the person who made it.
 	if !c.holdsRole(who, e.By) && e.Stated == "" {
 		return e, &Refusal{
 			Message: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"},

@@ -104,6 +104,7 @@ func (e *Engine) archiveCase(
 	for _, ev := range events {
 		releasable = append(releasable, ev.act)
 	}
+	// Wait until the neighbouring sites have received all of the case's acts (its entries in the replicated log).
 	if passed, err := e.Log.Passed(releasable, neighbours); err != nil || !passed {
 		return nil, err
 	}
@@ -133,6 +134,8 @@ func (e *Engine) archiveCase(
 	return append(releasable, claim[0]...), err
 }
 
+// archiveItem encodes the case for the vault. If this site shows the case, the item also has its list row and search
+// tags.
 func (c *caseState) archiveItem() (item archive.Item, err error) {
 	var stored []archivedEvent
 	for _, e := range c.allEvents {

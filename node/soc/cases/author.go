@@ -23,6 +23,8 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 		approval = c.byID[e.Attrs["event"]]
 	}
 	for _, author := range c.authors(approval, e.What == Signed) {
+		// The approver is the person named in Stated if the approval is recorded on someone's behalf, and otherwise the
+		// user.
 		if e.Stated != "" && oneOf(e.Stated, author.Name, author.Full) || e.Stated == "" && author.Name == e.Who.Name {
 			return selfApprovalRefusal()
 		}
@@ -56,6 +58,8 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 	withSameText := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
 		return e.origin() != site || !maps.Equal(e.Fields, text)
 	})
+	// If this text was handled before, keep the earlier result: it needed approval if an approval came before the
+	// sending.
 	if len(withSameText) > 0 {
 		return withSameText[0].What == DocumentApproved
 	}

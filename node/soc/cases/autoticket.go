@@ -43,7 +43,7 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 	if err != nil || len(waiting) == 0 {
 		return err
 	}
-	drafts, covered := 0, map[string]bool{} // groups and addresses
+	drafts, covered := 0, map[string]bool{} // drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
 	if err := e.withFreshIndex(ctx, func(x *index) {
 		for _, entry := range x.entries {
 			r := entry.row

@@ -108,6 +108,8 @@ func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Editio
 	return c
 }
 
+// replay rebuilds the derived state from allEvents. It drops duplicate, untrusted and over-quota events, applies
+// corrections, and evaluates the rest against the plan.
 func (c *caseState) replay() {
 	slices.SortFunc(c.allEvents, compareEvents)
 	c.events = nil
@@ -148,7 +150,8 @@ func (c *caseState) replay() {
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	// also used for a site below, whose installation date is not known here
+	// Since is no later than this site's installation. That date is also used for a site below, whose own is not known
+	// here.
 	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
@@ -161,6 +164,7 @@ func (c *caseState) replay() {
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
 // the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
+	// An event filed under another site counts only as a plain answer from below to a warning or period.
 	if home := e.act.Case.Home; home != c.Site &&
 		(!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
 		return false
@@ -171,7 +175,8 @@ func (c *caseState) isTrusted(e *event) bool {
 	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
 		e.hasForm() && builtinEvents[e.What] != "":
 		return false
-		// the next approval quotes the digest
+		// A signature must be the signer's own, on an event that takes one. Its digest is bounded because the next
+		// approval quotes it.
 	case e.Signature != nil &&
 		(e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
 		return false
@@ -180,6 +185,7 @@ func (c *caseState) isTrusted(e *event) bool {
 	case !c.hasValidSigner(e):
 		return false
 	}
+	// The origin must be able to act for the role, unless it only records what the person named in Stated decided.
 	return e.By == "" || e.Stated != "" || c.isRoleAt(e.By, e.origin())
 }
 
@@ -211,6 +217,8 @@ func (c *caseState) isEvaluated(e *event) bool {
 	return !oneOf(e.What, confirmed, opened, drafted, fileAdded, delivered, notified) && builtinEvents[e.What] == ""
 }
 
+// toEvalEvent converts an event for the plan's evaluator. A register record counts as the event that fulfils its
+// register.
 func (c *caseState) toEvalEvent(e *event) eval.Event {
 	out := eval.Event{
 		ID:     e.id(),

@@ -22,6 +22,7 @@ type clock struct {
 
 func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
+// isReport reports whether the clock is met by a report. The rule of such a clock lists no completing events.
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
 // bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
@@ -29,6 +30,8 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 func bySoonest(a, b *Clock) int {
 	deadline := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
 	rank := func(k *Clock) int {
+		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
+		// others. Higher ranks sort first.
 		return slices.Index([]bool{!k.isOpen(), k.May, k.State == Paused, deadline(k).IsZero(), true}, true)
 	}
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
@@ -42,6 +45,8 @@ func (c *caseState) clocks() []clock {
 			continue
 		}
 		k := c.newClock(derived)
+		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
+		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
 		if ended := earliest(derived.Ended, end.time()); k.isOpen() && !ended.IsZero() {
 			missed := k.State == Overdue && k.Due.Before(ended) &&
 				(end == nil || end.What != Dismissed || c.grading() != nil)
@@ -54,7 +59,8 @@ func (c *caseState) clocks() []clock {
 		list = append(list, k)
 	}
 	for _, e := range c.events {
-		// offices above the province have no key
+		// An unsigned approval gets a deadline for its signature. Offices above the province (depth 1) are exempt,
+		// because they have no key.
 		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
@@ -127,6 +133,7 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 // evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
 // receipt, and a call by the name of the person who answered.
 func (c *caseState) evaluateMet(k *Clock, by *event) {
+	// The tolerance is the uncertainty of the system clock at the site that entered the event.
 	var tolerance time.Duration
 	if by != nil {
 		tolerance = min(by.Error.Abs(), clockSlack)
@@ -156,6 +163,7 @@ func (c *caseState) evaluateMet(k *Clock, by *event) {
 	}
 }
 
+// signatureClock returns the deadline for signing an approval afterwards.
 func (c *caseState) signatureClock(approval *event) clock {
 	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
 	derived := eval.Clock{
@@ -168,6 +176,7 @@ func (c *caseState) signatureClock(approval *event) clock {
 		Met:   c.signatureEvent(approval).time(),
 	}
 	if derived.Met.IsZero() {
+		// One unnamed outstanding receiver keeps the clock open.
 		derived.Open = []string{""}
 	}
 	k := c.newClock(derived)
@@ -176,6 +185,8 @@ func (c *caseState) signatureClock(approval *event) clock {
 	return k
 }
 
+// receiversOf returns the roles that the next report for a clock goes to: the first if any one suffices, all of them if
+// the clock was met, and otherwise those still outstanding.
 func receiversOf(k *eval.Clock) []string {
 	switch {
 	case k.Any:
@@ -186,7 +197,7 @@ func receiversOf(k *eval.Clock) []string {
 	return k.Open
 }
 
-// showClock returns a clock with the offers that meet it and that extend it.
+// showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
 func (c *caseState) showClock(who Caller, k clock) Clock {
 	switch rule := k.derived.Rule; {
 	case !k.isOpen() && k.Again.IsZero():
@@ -200,6 +211,7 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 			Name:  k.What,
 			Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(k.record.Fields), Text: k.record.Text},
 		}
+	// A clock without a rule is a register's periodic deadline.
 	case rule == nil:
 		attrs := map[string]string{"register": k.ID}
 		if k.Period != "" {
@@ -275,7 +287,8 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 	return list
 }
 
-// ancestor returns the ancestor of s at the given depth.
+// ancestor returns the ancestor of s at the given depth. A site code has two digits per level, padded with zeros to six
+// digits.
 func ancestor(s identity.Site, at int) identity.Site {
 	prefix := s.Prefix()[:2*min(max(at, 0), depth(s))]
 	return identity.Site(prefix + strings.Repeat("0", max(0, 2*countyDepth-len(prefix))))

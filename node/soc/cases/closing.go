@@ -45,11 +45,12 @@ type seal struct {
 
 // Seal compares this site's copy of a closed case with that of the site that closed it.
 type Seal struct {
-	Site    identity.Site `json:"site" doc:"that has closed it"`
-	SM3     string        `json:"sm3" doc:"of that site's events"`
-	Here    string        `json:"here" doc:"of the same events at this site, in the ledger or the archive"`
-	Events  int           `json:"events"`
-	Missing int           `json:"missing,omitempty" doc:"of these, not at this site"`
+	Site identity.Site `json:"site" doc:"that has closed it"`
+	SM3  string        `json:"sm3" doc:"of that site's events"`
+	// Here is the digest of the same events as this site holds them. It equals SM3 if the copies agree.
+	Here    string `json:"here" doc:"of the same events at this site, in the ledger or the archive"`
+	Events  int    `json:"events"`
+	Missing int    `json:"missing,omitempty" doc:"of these, not at this site"`
 }
 
 func shortID(e *event) string { return fmt.Sprintf("%.*s", sealedIDLen, e.id()) }
@@ -65,6 +66,8 @@ func sealDigest(events []*event) string {
 	return sm3Of(text)
 }
 
+// computeSeal returns the seal for a closing event. It covers the committed, readable events that the case's site
+// shares with the sites above.
 func (c *caseState) computeSeal() *seal {
 	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
 		return e.act.Place == 0 || e.What == "" || e.act.Case.Topic != topicShared || e.act.Case.Home != c.Site
@@ -77,6 +80,8 @@ func (c *caseState) computeSeal() *seal {
 	return s
 }
 
+// checkSeal recomputes the closing event's digest from this site's events. It returns the zero Seal if the case has no
+// seal.
 func (c *caseState) checkSeal() Seal {
 	end := c.closingEvent()
 	if end == nil || end.Seal == nil {

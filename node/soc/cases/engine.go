@@ -120,6 +120,7 @@ type editions struct {
 	byDigest map[string]*activeplan.Edition
 }
 
+// planKey returns the log key under which the plan of a case is replicated.
 func planKey(opening *event) acts.Case {
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
 }
@@ -144,6 +145,7 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 		var found *activeplan.Edition
 		found, err = activeplan.Unpack(a.Body, h.Plan)
 		if err == nil {
+			// Create the cache on first use, and clear it when it is full.
 			if len(e.editions.byDigest)%editionsMax == 0 {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
@@ -188,6 +190,7 @@ func (e *Engine) replayCase(ctx context.Context, number string, events []*event)
 // load returns the state of a case. A case that the caller may not see is reported as unknown.
 func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseState, error) {
 	events, err := e.eventsOf(ctx, number)
+	// The case is not in the ledger, so bring the archive's index up to date before looking there.
 	if err == nil && findOpening(number, events) == nil {
 		err = e.Vault.Update(ctx)
 	}

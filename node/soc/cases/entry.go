@@ -93,6 +93,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 // eventTime returns a time that orders an event after those that its writer has seen, even if another site's clock is
 // ahead or the writer gave only the minute.
 func (c *caseState) eventTime(given time.Time) time.Time {
+	// The result is moved forward to the last known event within slack after it.
 	at, slack := given, time.Duration(0)
 	if given.IsZero() || given.After(c.now) {
 		at, slack = c.now, clockSlack
@@ -153,6 +154,7 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 	return out, nil
 }
 
+// normalizeAttr returns the stored form of an attribute's value, and reports whether the value is valid.
 func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 	if _, ok := p.Fact(key); ok {
 		return v, true
@@ -173,6 +175,7 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 		return p.StoredName("event", v), true
 	case "via", "result", "subject", "outcome":
 		name := p.StoredName(key, v)
+		// A value is known if it has a Chinese name.
 		return name, localize(p, key, name).ZH != name
 	case "form":
 		return p.StoredName(key, v), true

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Topics of the act log. The key of an event is the number of its case.
+// Topics of the act log, the replicated log in which each event is stored as one act. The key of an event is the number
+// of its case.
 const (
 	topicShared = "case"                // held by the case's site and the sites above
 	topicDown   = acts.Down + "case"    // announcements of a warning or period, for all sites below
@@ -52,7 +53,8 @@ type head struct {
 
 // texts holds the user input of an event.
 type texts struct {
-	Text      string            `json:"text,omitempty"`
+	Text string `json:"text,omitempty"`
+	// Stated names the person whose decision the writer records on their behalf.
 	Stated    string            `json:"stated,omitempty"`
 	Informant string            `json:"informant,omitempty"`
 	Attrs     map[string]string `json:"said,omitempty"`
@@ -149,7 +151,8 @@ func (e *Engine) maskTexts(t texts) texts {
 		Fields: maps.Clone(t.Fields),
 	}
 	for key, v := range t.Attrs {
-		// digits in these may look like a telephone number
+		// These attributes hold IDs and digests. They are not masked, because their digits may look like a telephone
+		// number.
 		if !oneOf(key, "event", "task", "needs", "digest", "sm3", "replaces") {
 			out.Attrs[key] = e.Mask(v)
 		}

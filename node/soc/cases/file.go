@@ -44,6 +44,7 @@ func (c *caseState) fileKey(sm3 string) acts.Case {
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }
 
 func (u Upload) check() (*File, error) {
+	// Here means that this site stores the content. Otherwise only the digest and size are recorded.
 	f := &File{SM3: u.SM3, Bytes: u.Bytes, Here: len(u.Content) > 0}
 	if f.Here {
 		f.SM3 = sm3Of(u.Content)
@@ -91,6 +92,7 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		}
 		ch.add(ev)
 		alreadyStored, err := e.Log.Holds(ch.fileKey(f.SM3))
+		// The content is stored in pieces, each prefixed with a one-byte sequence number.
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
 			if !alreadyStored {
 				ch.extraActs = append(ch.extraActs, acts.Draft{

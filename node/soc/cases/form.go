@@ -115,6 +115,8 @@ func (c *caseState) fieldValue(from string, with *event) string {
 			}
 		}
 	}
+	// The plan names each source in Chinese as subject.attribute. The subjects are 资产 (asset), 事件 (incident), 预警
+	// (warning), 任务 (task), 告警 (alert) and 经过 (timeline).
 	switch from {
 	case "资产.单位":
 		add(c.Unit.Name)
@@ -169,6 +171,7 @@ func (c *caseState) fieldValue(from string, with *event) string {
 	return strings.Join(parts, "；")
 }
 
+// printed returns the level as official documents write it, for example Ⅲ级（较大）.
 func (l Level) printed() string {
 	if l.Rank == 0 {
 		return ""
@@ -251,12 +254,14 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	switch {
 	case len(given) == len(steps) && e.What == DocumentApproved:
 		return alreadyDone()
+	// The text has all its approvals, or it is a unit's report, which needs none.
 	case len(given) == len(steps), e.What == reported && c.isUnitRole(e.By):
 		return nil
 	}
 	next := steps[len(given)]
 	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
+		// An approver who changes the text while approving it would be approving their own words.
 		if unchanged, _ := c.finalText(c.draft(f, e),
 			nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
 			return selfApprovalRefusal()
@@ -298,6 +303,8 @@ func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, 
 	return list
 }
 
+// showForm returns this site's draft of a form, with the offers (prefilled entries) for its next approval and for
+// sending it.
 func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	out := Form{Name: Word(f.Word), Clause: f.Clause, Fields: c.draft(f, &event{})}
 	out.Begun = slices.ContainsFunc(out.Fields, func(f FormItem) bool { return f.Version > 0 })
@@ -331,6 +338,7 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 			send(k.Offer.Entry)
 		}
 	}
+	// Offer to send the new version to the receivers of earlier versions.
 	for _, e := range c.all(reported) {
 		if e.origin() == c.here && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
 			send(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
@@ -473,6 +481,7 @@ func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	}
 	for _, current := range c.draft(f, e) {
 		v, edited := in.Fields[current.Name]
+		// The edit is based on an older version, and would drop text that another person wrote since.
 		if edited && in.Seen[current.Name] < current.Version && (current.Who != who.Person || current.Merged) &&
 			!strings.Contains(v, current.Value) {
 			e.Fields[current.Name], e.Merged = current.Value+"\n"+v, append(e.Merged, current.Name)

@@ -22,6 +22,8 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	case e.What == released:
 		return who.Staff && e.Text != ""
 	}
+	// Some deadline of the plan must require this role to report to all of these units. For a unit's user it must still
+	// be open.
 	return e.What == reported && slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool {
 		return k.From == e.By && (who.Staff || !k.Done()) &&
 			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, k.To...) })

@@ -74,6 +74,8 @@ func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entr
 	fields := r.Records[i].Fields
 	attrs := maps.Clone(in.Attrs)
 	delete(attrs, "record")
+	// The record's first field is the name. The Chinese field names mean speciality (专长), contact (联系人), storage place
+	// (存放地点) and telephone (电话).
 	attrs["name"], attrs["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
 	attrs["office"], attrs["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
 	in.Attrs = attrs

@@ -103,6 +103,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	if c.Kind == KindPeriod {
 		responsibleDepth = depth(c.actingSite())
 	}
+	// add schedules a notice and returns it, so that the caller can set further fields.
 	add := func(kind string, at time.Time, zh, en string, roles ...string) *Notice {
 		n := c.noticeFor(Word{
 			k.From.ZH + k.Via.ZH + k.What.ZH + zh,
@@ -118,6 +119,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	}
 	responsibleHere := responsibleDepth == depth(c.here)
 	end := cmp.Or(k.Due, k.Alarm)
+	// Again is when the next progress report is due.
 	if responsibleHere && !k.Again.IsZero() {
 		add("again", k.Again, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
@@ -169,6 +171,7 @@ func (c *caseState) updateJobs() (list []job) {
 		case addressed && e.Attrs["via"] == inWriting:
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
+		// The remaining notices apply only to open cases other than warnings and periods.
 		case !open || c.Kind.isBroadcast():
 		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
 			c.first(assessed) == nil:
@@ -180,6 +183,7 @@ func (c *caseState) updateJobs() (list []job) {
 		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" &&
 			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
+		// A unit or another site has acted on this site's case, or a site below has graded a case.
 		case isOwnCase && (e.Unit != "" || e.origin() != c.here) &&
 			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
 			c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
@@ -196,7 +200,7 @@ func (c *caseState) updateJobs() (list []job) {
 	return append(list, c.stepAndTaskJobs()...)
 }
 
-// stepAndTaskJobs returns the notifications for people at this site whose step is next, or whose task is due.
+// stepAndTaskJobs returns the notifications for people at this site whose approval step is next, or whose task is due.
 func (c *caseState) stepAndTaskJobs() (list []job) {
 	isOwnCase := c.here == c.Site
 	for _, ch := range c.chains() {
@@ -245,6 +249,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 		}
 		return list // the recipients of the notices follow from these receipts
 	}
+	// addNotice schedules a notice. Once it is due, it is addressed to this site's receivers that have not confirmed
+	// and that concerned accepts.
 	addNotice := func(key string, at time.Time, title Word, concerned func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {

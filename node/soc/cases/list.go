@@ -51,7 +51,8 @@ func (f *Filter) tags(who Caller) []string {
 		"drill " + strconv.FormatBool(f.Drill),
 	}
 	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
-		// the counties of a city may change
+		// A trailing "!" selects one site without its subtree. The site tag is used only for that or for a county,
+		// because the counties of a city may change.
 		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth {
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
@@ -59,9 +60,11 @@ func (f *Filter) tags(who Caller) []string {
 			tags = append(tags, "unit "+who.Units[0])
 		}
 	}
+	// A tag that ends in a space has no value, so its filter is not set.
 	return slices.DeleteFunc(tags, func(tag string) bool { return strings.HasSuffix(tag, " ") })
 }
 
+// matches reports whether a row passes every filter that is set. oneOf(x, "", y) means that x is unset or equals y.
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	code, alone := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
@@ -81,7 +84,7 @@ func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 				strings.ToLower(f.Text)))
 }
 
-// addEndpoints adds a step's addresses and asset to the row, without duplicates.
+// addEndpoints adds an attack step's addresses and asset to the row, without duplicates.
 func (r *Row) addEndpoints(hop Hop) {
 	add := func(list []string, v string) []string {
 		if v == "" || slices.Contains(list, v) {
@@ -127,7 +130,7 @@ func (f *Filter) check(who Caller) error {
 	return nil
 }
 
-// walk calls each for the matching rows of the ledger and the archive, the newest first. It returns the number of open
+// walk calls yield for the matching rows of the ledger and the archive, the newest first. It returns the number of open
 // cases and, if it stopped after decoding maxArchiveRows, the sort key at which it stopped.
 func (e *Engine) walk(
 	ctx context.Context, who Caller, f Filter, maxArchiveRows int, yield func(*Row) bool,
@@ -135,6 +138,7 @@ func (e *Engine) walk(
 	if err := f.check(who); err != nil {
 		return 0, "", err
 	}
+	// "~" sorts after every sort key.
 	from, before := "", cmp.Or(f.After, "~")
 	if !f.From.IsZero() {
 		from = sortKeyAt(f.From)
@@ -166,6 +170,7 @@ func (e *Engine) walk(
 		return 0, "", err
 	}
 	slices.SortFunc(live, func(a, b listed) int { return cmp.Compare(b.order, a.order) })
+	// Merge the ledger's rows into the archive scan. A case that is in both is listed once, from the ledger.
 	more, lastLiveOrder := true, ""
 	emitLiveDownTo := func(order string) {
 		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {

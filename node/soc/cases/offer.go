@@ -11,7 +11,7 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// promptedAttrs lists the attributes that a person must add to an offer, by kind of event.
+// promptedAttrs lists the attributes that a person must add to an offer (a prefilled entry), by kind of event.
 var promptedAttrs = map[string][]string{
 	verified:        {"class", "facts", "level"},
 	graded:          {"class", "facts", "level"},
@@ -44,7 +44,8 @@ func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 		"result":  "passed",
 		"outcome": "withdrawn",
 		"until":   c.formatMinute(c.now),
-		"level":   c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
+		// The placeholder is the next level, wrapping around, so it differs from the current one.
+		"level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
 	maps.Copy(placeholders, in.Attrs)
@@ -148,10 +149,12 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 				slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
-	undone := map[string]bool{} // for example by a new draft
+	undone := map[string]bool{} // undone holds the events that must be repeated because a later event, such as a new draft, has invalidated them.
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
 	}
+	// A gate holds back the events in For until its Needs are met. A need without an event is a condition on facts,
+	// which a "state" entry supplies.
 	for _, g := range c.plan.Gates {
 		if !applies(g.Procedure, g.Levels) ||
 			!slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }) {
@@ -186,6 +189,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	return list
 }
 
+// lastLike returns the last event with the entry's kind and subject, and with its role and result if it gives them.
 func (c *caseState) lastLike(in Entry) *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.What == in.What && oneOf(in.By, "", e.By) && e.Attrs["subject"] == in.Attrs["subject"] &&
@@ -278,6 +282,7 @@ func (c *caseState) showChain(who Caller, ch chain) Chain {
 	out := Chain{Subject: ch.subject, Clause: ch.Clause}
 	for i, s := range ch.steps {
 		step := c.showStep(who, s, ch.taken[i])
+		// Offer the step that the chain waits for, and any earlier non-blocking step that is still open.
 		if ch.taken[i] == nil && i <= ch.next() {
 			in := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
 			if oneOf(in.What, informed, filed) { // the step's role is the receiver

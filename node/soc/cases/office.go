@@ -15,7 +15,7 @@ func (c *caseState) officeName(role string) Word {
 	}
 	switch own := c.tierName(c.depthOf(role)); own {
 	case "", tier:
-	case "上级": // above the province the offices have names of their own, which the plan does not give
+	case "上级": // 上级 means "higher level": above the province the offices have names of their own, which the plan does not give
 		if strings.HasPrefix(rest, "委") {
 			rest = "党" + rest
 		}
@@ -33,7 +33,8 @@ func (c *caseState) officeNames(roles []string) (words []Word) {
 	return words
 }
 
-// tierOf splits 县政府 into 县 and 政府.
+// tierOf splits an office name into its tier, 县 (county), 市 (city) or 省 (province), and the rest: 县政府 becomes 县 and 政府.
+// In 市场 (market) and 市政工 (municipal works), 市 is not a tier.
 func tierOf(name string) (tier, rest string) {
 	for _, tier := range []string{"县", "市", "省"} {
 		if rest, ok := strings.CutPrefix(name,
@@ -60,6 +61,7 @@ func (c *caseState) tierName(at int) string {
 	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
 		return name
 	}
+	// The possible endings of a place name for a province, a city and a county. The first of each is the default.
 	endings := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}[at-1]
 	for _, ending := range endings {
 		if strings.HasSuffix(name, ending) {

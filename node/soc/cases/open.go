@@ -103,12 +103,14 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 
+// splitNumber splits a case number such as 440106-2026-0042 into its series, 440106-2026-, and its sequence number.
 func splitNumber(number string) (series string, n int) {
 	i := strings.LastIndexByte(number, '-') + 1
 	n, _ = strconv.Atoi(number[i:]) // 0 for a register
 	return number[:i], n
 }
 
+// findUnit looks up a unit by ID or name. If there is none, it returns false and a Unit that uses name for both.
 func findUnit(units []Unit, name string) (Unit, bool) {
 	if i := slices.IndexFunc(units, func(u Unit) bool { return oneOf(name, u.ID, u.Name) }); i >= 0 {
 		return units[i], true
@@ -116,6 +118,7 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{name, name}, false
 }
 
+// headOf validates an opening and returns the case's fixed attributes, with defaults filled in.
 func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) {
 	h := &head{
 		Kind:       in.Kind,
@@ -242,6 +245,7 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 	})
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
+		// The fields belong to the case's first form. Without a form, every field is refused.
 		f := cmp.Or(cmp.Or(ch.forms()...), &plan.Form{})
 		if err := checkFields(in.Fields, fieldNames(f)); err != nil {
 			return err
@@ -255,7 +259,8 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
 	ch.replay()
-	// otherwise the view offers the entry and lists the missing parts
+	// Send the notice or first report at once if the plan allows it. Otherwise the view offers the entry and lists the
+	// missing parts.
 	if e, err := ch.admit(who, next); err == nil && !in.Unverified {
 		ch.add(e)
 	}

@@ -7,7 +7,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Quotas of one county in one case. The county's own site refuses further events, and other sites ignore them.
+// Quotas of one county in one case. The county's own site refuses further events, and other sites ignore them. Costly
+// events are those whose processing time is quadratic.
 const (
 	costlyEventsMax = 500    // per category of costly events
 	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics
@@ -32,6 +33,8 @@ type quotaKey struct {
 // quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
 // smaller quotas of their own.
 func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit int) {
+	// The first six digits of a site code identify its county. The category "played" covers the events that the plan
+	// evaluates.
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != Recorded:
 		return quotaKey{county, "played"}, costlyEventsMax

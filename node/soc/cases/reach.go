@@ -108,6 +108,7 @@ func (c *caseState) reach() Reach {
 			r = Reach{State: Reached}
 		}
 	}
+	// Show no status if the state is unknown, or is still pending in a closed case.
 	if _, ended := reachTexts[r.State]; !ended && (r.State != ReachPending || c.closingEvent() != nil) {
 		return Reach{}
 	}

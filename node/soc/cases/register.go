@@ -16,6 +16,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
+// registerOf returns the plan's definition of a register, a list of records that a site must keep. It returns nil if
+// there is none.
 func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	for i := range p.Registers {
 		if p.Registers[i].ID == id {
@@ -25,7 +27,8 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	return nil
 }
 
-// mayAccess reports whether the caller may read and write a register.
+// mayAccess reports whether the caller may read and write a register. A unit's user may if the register has fields for
+// units (Units) and is not tied to a period (During).
 func mayAccess(who Caller, r *plan.RecordList) bool {
 	return who.Staff || len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
 }
@@ -50,6 +53,7 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 			if period.Mode == r.During && e.Lineage.Contains(period.Site, site) && !period.From.After(time.Now()) {
 				number = period.Number
 			}
+			// Stop at the first matching period.
 			return number != period.Number
 		}); err != nil {
 			return nil, err
@@ -217,6 +221,7 @@ func (e *Engine) admitRecord(ctx context.Context, c *caseState, who Caller, in E
 	return ev, e.checkReferences(ctx, r, ev)
 }
 
+// fillRecord validates a record's fields against its register and stores them in e.
 func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	r := registerOf(c.plan, e.Attrs["register"])
 	switch old := e.Attrs["replaces"]; {
@@ -310,6 +315,7 @@ func (c *caseState) recordClocks() (list []clock) {
 	}
 	for _, e := range c.records(c.Site) {
 		r := registerOf(c.plan, e.Attrs["register"])
+		// r.Settled names the field that marks a record as finished.
 		if r == nil || e.Fields[r.Settled] != "" {
 			continue
 		}
@@ -395,7 +401,8 @@ func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 				at:     at,
 				notice: n,
 			})
-			// not from the first moment of the next day
+			// Count the next interval from just before at. A deadline at midnight would otherwise be counted from the
+			// following day.
 			at = c.after(at.Add(-time.Second), chain.Every).Add(time.Second)
 		}
 	}

@@ -88,6 +88,7 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	if old == nil && e.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
 		return invalidf("the record has been changed meanwhile: read it again")
 	}
+	// An approval copies the record that it approves, so the remaining rules do not apply.
 	if e.Attrs[attrApproves] != "" {
 		return approveRecord(r, old, e)
 	}
@@ -116,6 +117,7 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	if len(r.Key) == 0 {
 		return nil
 	}
+	// A new record replaces the existing record with the same key. A correction must not take another record's key.
 	switch same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) }); {
 	case same == nil || same == old:
 	case old != nil:

@@ -31,10 +31,12 @@ type RecordColumn struct {
 
 // RecordSums counts the records by the values of a field.
 type RecordSums struct {
-	By    string      `json:"by"`
-	Of    string      `json:"of,omitempty" doc:"the field of mean and max"`
-	Above int         `json:"above,omitempty" doc:"what the max of each row must exceed"`
-	Rows  []RecordSum `json:"rows" doc:"with units and choices that have no record"`
+	By string `json:"by"`
+	Of string `json:"of,omitempty" doc:"the field of mean and max"`
+	// Above is the threshold that the Max of each row must exceed.
+	Above int `json:"above,omitempty" doc:"what the max of each row must exceed"`
+	// Rows includes the units and choices that have no record.
+	Rows []RecordSum `json:"rows" doc:"with units and choices that have no record"`
 }
 
 // RecordSum is one row of RecordSums.
@@ -45,7 +47,8 @@ type RecordSum struct {
 	Numbers    int     `json:"numbers,omitempty" doc:"records that have a number"`
 	Mean       float64 `json:"mean,omitempty"`
 	Max        float64 `json:"max,omitempty"`
-	Short      bool    `json:"short,omitempty" doc:"max does not exceed what it must"`
+	// Short is true if Max does not exceed RecordSums.Above.
+	Short bool `json:"short,omitempty" doc:"max does not exceed what it must"`
 }
 
 // RecordDetails holds the data derived for a record from its register's rules and from its earlier versions.
@@ -105,6 +108,7 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 	if h := e.Head; h != nil && h.Kind == kindFiling {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
 	}
+	// Walk back through the versions to count them and list their changes. Approvals are not versions.
 	for v := e; v != nil; v = c.previous(v) {
 		if v.Attrs[attrApproves] != "" {
 			continue
@@ -158,6 +162,7 @@ func (e *Engine) columnsOf(
 	return list, nil
 }
 
+// summarizeRecords groups records by the field s.By, and computes the mean and maximum of the field s.Of in each group.
 func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
 	rows := map[string]RecordSum{}
 	column := r.Column(s.By)

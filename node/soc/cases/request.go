@@ -83,13 +83,16 @@ type Opening struct {
 
 // Entry is a request to record an event in a case. Views contain prefilled entries; see Offer.
 type Entry struct {
-	What   string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
-	By     string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
-	To     []string          `json:"to,omitempty" maxItems:"200" doc:"roles; of a reminder or a confirmation by telephone, codes of sites or IDs of units"`
-	At     time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
-	Attrs  map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
-	Text   string            `json:"text,omitempty" maxLength:"4000"`
-	Stated string            `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
+	What  string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
+	By    string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
+	To    []string          `json:"to,omitempty" maxItems:"200" doc:"roles; of a reminder or a confirmation by telephone, codes of sites or IDs of units"`
+	At    time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
+	Attrs map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
+	Text  string            `json:"text,omitempty" maxLength:"4000"`
+	// Stated is required if the caller does not hold the role. It names the person of that office whose decision is
+	// recorded.
+	Stated string `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
+	// Fields overrides fields of the draft of the entry's form.
 	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of its form, over those of the draft"`
 	Groups []string          `json:"groups,omitempty" maxItems:"50" doc:"alert groups, with \"alerts added\""`
 }
@@ -112,8 +115,9 @@ type Upload struct {
 
 // Filter selects cases.
 type Filter struct {
-	Kind  Kind      `query:"kind" enum:"incident,ticket,warning,period"`
-	State string    `query:"state" enum:"open,closed"`
+	Kind  Kind   `query:"kind" enum:"incident,ticket,warning,period"`
+	State string `query:"state" enum:"open,closed"`
+	// Scope selects a site and its subtree. With a trailing "!", it selects the site alone.
 	Scope string    `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site with all below it; with ! alone"`
 	Unit  string    `query:"unit" maxLength:"100"`
 	Class string    `query:"class" maxLength:"100"`
@@ -121,12 +125,15 @@ type Filter struct {
 	Text  string    `query:"q" maxLength:"200" doc:"in number, title, unit or address"`
 	From  time.Time `query:"from" doc:"opened at or after"`
 	To    time.Time `query:"to" doc:"opened before"`
-	Drill bool      `query:"drill" doc:"drills in the place of live cases"`
-	After string    `query:"after" maxLength:"100" doc:"next of the page before"`
-	Limit int       `query:"limit" minimum:"0" maximum:"500" doc:"default 50"`
+	// Drill selects drills instead of real cases.
+	Drill bool `query:"drill" doc:"drills in the place of live cases"`
+	// After is the Next cursor of the previous page.
+	After string `query:"after" maxLength:"100" doc:"next of the page before"`
+	Limit int    `query:"limit" minimum:"0" maximum:"500" doc:"default 50"`
 
 	Level  int    `query:"level" minimum:"0" maximum:"16" doc:"by its rank: 1 is the gravest"`
 	Source string `query:"source" maxLength:"64" doc:"address or network of an attacker; this and the next two are for staff"`
+	// Target is the address or network of a victim, or of the case's own asset.
 	Target string `query:"target" maxLength:"64" doc:"likewise of a victim, or of the case itself"`
 	Asset  string `query:"asset" maxLength:"200" doc:"in the name of an asset"`
 }

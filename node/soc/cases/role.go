@@ -15,7 +15,8 @@ const countyDepth = 3
 
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
-// tiersUp returns how many tiers an office is above the plan's own tier. office is false for units and outside parties.
+// tiersUp returns how many tiers an office is above the plan's own tier. An office is a government body, whose Tier is
+// "here", "up1", "up2" and so on. office is false for units and outside parties.
 func tiersUp(r plan.Role) (n int, office bool) {
 	if r.Tier == "here" {
 		return 0, true
@@ -115,6 +116,7 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 		}
 	}
 	switch {
+	// No rule restricts the role, so only the approval chains can.
 	case len(allowed) == len(c.plan.Roles):
 		allowed = c.signers(e.What)
 		if len(allowed) == 0 {
@@ -123,6 +125,7 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 	case len(allowed) == 0: // the evaluator will give the reason
 		return c.plan.Roles[0].EN
 	}
+	// Choose the first allowed role that the caller holds, or else the first allowed role.
 	return allowed[max(0, slices.IndexFunc(allowed, func(role string) bool { return c.holdsRole(who, role) }))]
 }
 

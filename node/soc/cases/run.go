@@ -80,7 +80,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 			if !isLeader || len(pending) == maxCasesPerRound {
 				break
 			}
-			// the event of a completed job clears retryAt
+			// Schedule a retry in advance. The event of a completed job clears retryAt.
 			pending[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
 			x.stale[entry] = true
@@ -97,6 +97,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 		if err = errors.Join(err, replayErr); replayErr != nil || e.limiter.wait(c.Site) > 0 {
 			continue
 		}
+		// The rate limit applies to the counties below this site. A county is the first six digits of a site code.
 		if jobCount := batch.add(c); c.wasAbove(c.here, c.Site[:6]) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.wait(c.Site) > 0 {
@@ -116,6 +117,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 
 // jobBatch holds the jobs of one round.
 type jobBatch struct {
+	// marks holds the events that record notices as sent.
 	receipts, marks []*change
 	notices         []Notice
 	closed          []*caseState
@@ -150,6 +152,7 @@ func (b *jobBatch) add(c *caseState) int {
 			if n.Duty || len(n.Units)+len(n.People) > 0 {
 				b.notices = append(b.notices, *n)
 			}
+		// A job without an action archives the case, but only when no other job is due.
 		case len(due) == 1:
 			b.closed = append(b.closed, c)
 		}

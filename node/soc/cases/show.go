@@ -22,6 +22,7 @@ func (c *caseState) level() Level {
 	return levelOf(c.plan, c.view.Level)
 }
 
+// row returns the case's entry in a list.
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
@@ -112,6 +113,7 @@ func (c *caseState) stages() (list []Phase) {
 		add("归档", "archive", c.first(closed).time())
 	case KindTicket:
 		repair := c.last(retestAsked)
+		// A failed retest reopens the fix stage.
 		if !follows(repair, c.last(retested)) && c.retestPassed() == nil {
 			repair = nil
 		}
@@ -243,6 +245,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 			Objection: objections[e.id()],
 			Unsigned:  e.act.Unsigned,
 		}
+		// A delivery status is shown only if it is final and differs from the previous one.
 		if e.Reach != nil {
 			status := reachKey{e.Attrs["event"], e.Reach.State}
 			l.What, l.Text = reachTexts[status.state], ""

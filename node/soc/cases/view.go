@@ -38,10 +38,12 @@ type Row struct {
 	Outcome  string        `json:"outcome,omitempty" doc:"of a case that was dismissed: false alarm, handed over, withdrawn"`
 	Late     int           `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
 	Urgent   *Clock        `json:"urgent,omitempty" doc:"the open clock that ends first"`
-	Conduct  []Conduct     `json:"conduct,omitempty"`
+	// Conduct shows how punctually each party has reported.
+	Conduct []Conduct `json:"conduct,omitempty"`
 
-	SourceIPs  []string `json:"source_ips,omitempty" doc:"the sources of its path; this and the next two are for staff"`
-	TargetIPs  []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
+	SourceIPs []string `json:"source_ips,omitempty" doc:"the sources of its path; this and the next two are for staff"`
+	TargetIPs []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
+	// AssetNames holds the names of the assets at TargetIPs.
 	AssetNames []string `json:"asset_names,omitempty" doc:"what stands at these"`
 }
 
@@ -136,11 +138,13 @@ type Phase struct {
 
 // Offer is a prefilled entry that the caller can submit.
 type Offer struct {
-	Name    Word     `json:"name"`
-	Entry   Entry    `json:"entry"`
-	Ask     []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
-	Form    string   `json:"form,omitempty" doc:"whose draft goes with it"`
-	Sign    bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
+	Name  Word  `json:"name"`
+	Entry Entry `json:"entry"`
+	// Ask lists the keys of Entry.Attrs that the user must fill in.
+	Ask  []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
+	Form string   `json:"form,omitempty" doc:"whose draft goes with it"`
+	Sign bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
+	// Foreign means that the caller does not hold the role, so Entry.Stated must name the person who decided.
 	Foreign bool     `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
 	Refusal *Refusal `json:"refusal,omitempty" doc:"why not yet"`
 }
@@ -158,29 +162,33 @@ const (
 
 // Clock is a deadline for an obligation, open or past.
 type Clock struct {
-	ID          string        `json:"id" doc:"of its rule"`
-	What        Word          `json:"what"`
-	From        Word          `json:"from,omitzero"`
-	To          []Word        `json:"to,omitempty"`
-	Via         Word          `json:"via,omitzero"`
-	After       Word          `json:"after,omitzero"`
-	Within      Word          `json:"within,omitzero"`
-	Period      string        `json:"period,omitempty"`
-	Start       time.Time     `json:"start,omitzero"`
-	Due         time.Time     `json:"due,omitzero" doc:"absent where the plan prints no number"`
-	Alarm       time.Time     `json:"alarm,omitzero" doc:"when a clock without a number turns red"`
-	Again       time.Time     `json:"again,omitzero" doc:"when the next progress report is expected"`
-	Done        time.Time     `json:"done,omitzero"`
-	Received    time.Time     `json:"received,omitzero" doc:"by the receiver's site"`
-	Unproven    bool          `json:"unproven,omitempty" doc:"done is the sender's word so far"`
-	State       string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
-	LateBy      time.Duration `json:"late_by_ns,omitempty"`
-	May         bool          `json:"may,omitempty" doc:"a right, not a duty"`
-	Past        bool          `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
-	Provisional bool          `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
-	Clause      string        `json:"clause,omitempty"`
-	Offer       *Offer        `json:"offer,omitempty"`
-	Extend      *Offer        `json:"extend,omitempty"`
+	ID     string    `json:"id" doc:"of its rule"`
+	What   Word      `json:"what"`
+	From   Word      `json:"from,omitzero"`
+	To     []Word    `json:"to,omitempty"`
+	Via    Word      `json:"via,omitzero"`
+	After  Word      `json:"after,omitzero"`
+	Within Word      `json:"within,omitzero"`
+	Period string    `json:"period,omitempty"`
+	Start  time.Time `json:"start,omitzero"`
+	// Due is zero if the plan gives no numeric limit, as with "at once".
+	Due time.Time `json:"due,omitzero" doc:"absent where the plan prints no number"`
+	// Alarm is when an "at once" clock, which has no Due, raises an alarm.
+	Alarm    time.Time `json:"alarm,omitzero" doc:"when a clock without a number turns red"`
+	Again    time.Time `json:"again,omitzero" doc:"when the next progress report is expected"`
+	Done     time.Time `json:"done,omitzero"`
+	Received time.Time `json:"received,omitzero" doc:"by the receiver's site"`
+	// Unproven means that no receipt or answered call confirms Done yet.
+	Unproven bool          `json:"unproven,omitempty" doc:"done is the sender's word so far"`
+	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
+	LateBy   time.Duration `json:"late_by_ns,omitempty"`
+	// May marks the action as optional.
+	May         bool   `json:"may,omitempty" doc:"a right, not a duty"`
+	Past        bool   `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
+	Provisional bool   `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
+	Clause      string `json:"clause,omitempty"`
+	Offer       *Offer `json:"offer,omitempty"`
+	Extend      *Offer `json:"extend,omitempty"`
 
 	Receipts []Acknowledgement `json:"receipts,omitempty" doc:"of a report to units or outside parties: one for each receiver"`
 }
@@ -207,7 +215,8 @@ type Line struct {
 	Stated    string          `json:"stated,omitempty"`
 	Corrected bool            `json:"corrected,omitempty"`
 	Unsigned  bool            `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
-	Objection *Refusal        `json:"objection,omitempty" doc:"it stands, but by what is known now the plan would have refused it"`
+	// Objection is set if the plan would have refused the event, given all events now known. The event still counts.
+	Objection *Refusal `json:"objection,omitempty" doc:"it stands, but by what is known now the plan would have refused it"`
 }
 
 // Hop is one step of an attack.
@@ -234,7 +243,8 @@ type Task struct {
 	Done   time.Time `json:"done,omitzero"`
 	Who    Person    `json:"who,omitzero"`
 	Clause string    `json:"clause,omitempty"`
-	Offer  *Offer    `json:"offer,omitempty" doc:"its refusal is the lock"`
+	// Offer completes the task. It has a Refusal while the task is blocked.
+	Offer *Offer `json:"offer,omitempty" doc:"its refusal is the lock"`
 
 	Act            string    `json:"act,omitempty" enum:"block,isolate" doc:"what the site's devices do when it is ticked off"`
 	ResponseAction *plan.Act `json:"-"`
@@ -274,7 +284,8 @@ type Form struct {
 	Begun     bool       `json:"begun,omitempty" doc:"somebody has written into it"`
 	Digest    string     `json:"digest" doc:"of its text; approvals of another text do not count"`
 	Approvals []Step     `json:"approvals,omitempty"`
-	Send      []Offer    `json:"send,omitempty" doc:"one for each who owes it; once it was sent, for a new version"`
+	// Send has an offer for each party that must send the form. After sending, it offers to send a new version.
+	Send []Offer `json:"send,omitempty" doc:"one for each who owes it; once it was sent, for a new version"`
 }
 
 // FormItem is one field of a form.
@@ -365,15 +376,16 @@ type Public struct {
 
 // Conduct counts an office's or unit's reports by outcome.
 type Conduct struct {
-	Site     identity.Site `json:"site"`
-	Who      Word          `json:"who"`
-	OnTime   int           `json:"on_time,omitempty"`
-	Delayed  int           `json:"delayed,omitempty" doc:"sent in time, received after it"`
-	Late     int           `json:"late,omitempty" doc:"迟报"`
-	Missing  int           `json:"missing,omitempty" doc:"漏报"`
-	False    int           `json:"false,omitempty" doc:"谎报"`
-	Withheld int           `json:"withheld,omitempty" doc:"瞒报"`
-	Cases    []string      `json:"cases,omitempty" doc:"the newest with a fault"`
+	Site    identity.Site `json:"site"`
+	Who     Word          `json:"who"`
+	OnTime  int           `json:"on_time,omitempty"`
+	Delayed int           `json:"delayed,omitempty" doc:"sent in time, received after it"`
+	Late    int           `json:"late,omitempty" doc:"迟报"`
+	Missing int           `json:"missing,omitempty" doc:"漏报"`
+	// False counts reports that a site above found to be false, and Withheld those that it found were concealed.
+	False    int      `json:"false,omitempty" doc:"谎报"`
+	Withheld int      `json:"withheld,omitempty" doc:"瞒报"`
+	Cases    []string `json:"cases,omitempty" doc:"the newest with a fault"`
 }
 
 // RecordList is a register: a list of records that the plan requires a site to keep.

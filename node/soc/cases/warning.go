@@ -50,6 +50,7 @@ func (c *caseState) colourOf(e *event) plan.Colour {
 // nextAnnouncement returns the announcement that would follow from the proposal. Proposing the colour in force means
 // proposing to clear the warning.
 func (c *caseState) nextAnnouncement() string {
+	// A lower Level is more severe.
 	switch current, next := c.colour().Level, c.nextColour().Level; {
 	case c.announcement() == nil:
 		return warningIssued
@@ -124,6 +125,8 @@ func (c *caseState) warningChains() []chain {
 	if n := len(past); n > 0 && c.proposal() == nil {
 		what, past = past[n-1].What, past[:n-1]
 	}
+	// Only steps taken after the previous announcement count. The more severe of the old and new colours selects the
+	// chain.
 	var since *event
 	level, facts := colour.Level, c.facts()
 	if n := len(past); n > 0 {
@@ -191,6 +194,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
 	for _, colour := range c.plan.Warning.Colours {
+		// Offer the colours that are one level more severe (-1) or less severe (1) than the current one.
 		if what := map[plan.Level]string{
 			-1: warningRaised,
 			1:  warningLowered,
@@ -263,6 +267,8 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 		switch own := (addressee{e.origin(), e.Unit}); {
 		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
 			continue
+		// The event names its targets. Otherwise a reminder applies to all receivers, and any other event to its
+		// sender.
 		case len(affected) > 0:
 		case e.What == Reminded:
 			affected = slices.Collect(maps.Keys(all))
@@ -297,6 +303,7 @@ func (r *Receiver) apply(e *event) {
 		if e.What == TaskDone {
 			r.Done = append(r.Done, e.Attrs["task"])
 		}
+	// Reminders and confirmations after the first confirmation are ignored.
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
 		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
@@ -322,6 +329,7 @@ func (a Addressee) code() string { return "@" + cmp.Or(a.ID, a.Account) }
 
 // Confirmation records whether one person has confirmed the last announcement.
 type Confirmation struct {
+	// Code is the value to put in Entry.To when recording this person's confirmation by telephone.
 	Code      string    `json:"code" doc:"for to of a confirmation by telephone"`
 	Name      string    `json:"name"`
 	Unit      string    `json:"unit,omitempty" doc:"its name; absent: the site's staff"`

@@ -48,6 +48,8 @@ func (ch *change) add(e *event) {
 	ch.added, ch.allEvents = append(ch.added, e), append(ch.allEvents, e)
 }
 
+// topicOf returns the log topic of an event, which decides whether it stays at this site, goes down the tree, or goes
+// up.
 func (c *caseState) topicOf(e *event) string {
 	switch {
 	case oneOf(e.What, drafted, notified):
@@ -67,7 +69,8 @@ func isCommutative(what string) bool {
 	return oneOf(what, confirmed, Noted, AlertsAdded, delivered, notified)
 }
 
-// toActs encodes a change as acts. A plan is written before the first case that refers to it.
+// toActs encodes a change as acts, the entries of the replicated log. A plan is written before the first case that
+// refers to it.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	drafts := ch.extraActs
 	for _, ev := range ch.added {
@@ -88,6 +91,8 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Unjudged skips the conflict check. Otherwise Seen lists the committed acts that the writer knew, so that the
+		// log can detect a concurrent write.
 		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: isCommutative(ev.What)}
 		for _, seen := range ch.allEvents {
 			if !d.Unjudged && seen.act.Place > 0 && seen.act.Case == d.Case {
