@@ -26,14 +26,14 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 // Check returns an error if the plan attached to a case from a site below violates the constraints of the plans in
 // force here. While no plan has been issued, the built-in plans of this and earlier releases are accepted too.
 func (s *Service) Check(attached *Edition) error {
-	here := s.InForce()
-	if attached.Digest == here.Digest {
+	current := s.InForce()
+	if attached.Digest == current.Digest {
 		return nil
 	}
-	for _, above := range append(slices.Clone(here.above), here) {
-		if err := attached.CheckAgainst(above.Plan); err != nil &&
-			(here.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
-			return fmt.Errorf("checked against %s: %w", above.ID, err)
+	for _, constraining := range append(slices.Clone(current.above), current) {
+		if err := attached.CheckAgainst(constraining.Plan); err != nil &&
+			(current.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
+			return fmt.Errorf("checked against %s: %w", constraining.ID, err)
 		}
 	}
 	return nil

@@ -30,22 +30,22 @@ func Open(name string) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Service{holidays: holidays}
+	s := &Service{holidays: holidays}
 	name = cmp.Or(name, "default")
 	if slices.Contains(plan.Shipped(), name) {
-		l.configured = sync.OnceValue(func() *Edition {
+		s.configured = sync.OnceValue(func() *Edition {
 			e, _ := shippedEdition(name) // a test verifies that every built-in plan parses
 			return e
 		})
-		return l, nil
+		return s, nil
 	}
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, fmt.Errorf("read the plan, which is none of %v: %w", plan.Shipped(), err)
 	}
 	e, err := readEdition(name, text, shippedEdition)
-	l.configured = func() *Edition { return e }
-	return l, err
+	s.configured = func() *Edition { return e }
+	return s, err
 }
 
 // InForce returns the plan under which new cases are opened.

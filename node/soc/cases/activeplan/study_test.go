@@ -26,7 +26,7 @@ func TestADraftIsHeldToThePlanAboveAndToTheDirectory(t *testing.T) {
 		Service:   l,
 		Site:      "440106",
 		Documents: documents.Handle,
-		Held:      func(role string) bool { return role != "county police" },
+		HasHolder: func(role string) bool { return role != "county police" },
 	}
 	study := func(within string) outline.Study {
 		s, err := r.Study(outline.Query{Draft: strings.Replace(string(text), "within: 20分钟", "within: "+within, 1)})

@@ -21,16 +21,16 @@ type Reader struct {
 	Site      identity.Site
 	Documents *ledger.Handle
 	Sealer    issue.Sealer
-	Held      func(role string) bool // reports whether a person in the directory holds the role
+	HasHolder func(role string) bool // reports whether a person in the directory holds the role
 }
 
 // Study compares a draft with the plan in force, or an issued version of that plan with the previous version.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	current := r.InForce()
-	s := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
+	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
 	versions, bodies, err := r.versionHistory(current.key)
 	if err != nil {
-		return s, err
+		return study, err
 	}
 	requested := slices.IndexFunc(versions, func(v outline.Version) bool {
 		return v.Version == cmp.Or(q.Version, current.policyVersion)
@@ -54,25 +54,25 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		before = r.predecessor(current, bodies[requested+1:])
 	}
 	if err != nil {
-		s.Mistakes = outline.Mistakes(err)
+		study.Mistakes = outline.Mistakes(err)
 		shown = current
 		before = current
 	}
-	s.Versions = versions
-	s.Outline = outline.Of(shown.Plan)
-	s.InForce = shown.Digest == current.Digest
+	study.Versions = versions
+	study.Outline = outline.Of(shown.Plan)
+	study.InForce = shown.Digest == current.Digest
 	if before != shown {
-		s.Before, s.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
+		study.Before, study.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
 	}
 	if q.Example.Facts != nil {
-		s.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
+		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
 	for _, role := range shown.Roles {
-		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.Held(role.EN) {
-			s.Vacant = append(s.Vacant, outline.Word(role.Word))
+		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.HasHolder(role.EN) {
+			study.Vacant = append(study.Vacant, outline.Word(role.Word))
 		}
 	}
-	return s, nil
+	return study, nil
 }
 
 // predecessor returns the newest earlier version that can be parsed, or else the plan that would be in force without

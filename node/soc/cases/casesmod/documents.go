@@ -72,6 +72,6 @@ func (m *Module) Study(q outline.Query) (outline.Study, error) {
 		Site:      m.Site,
 		Documents: m.Table(schema.TableIssue),
 		Sealer:    m.Cred.Sealer,
-		Held:      m.Engine.Directory.HasHolder,
+		HasHolder: m.Engine.Directory.HasHolder,
 	}).Study(q)
 }
