@@ -8,6 +8,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
+// shippedDigests returns the digests of the built-in plans of this and earlier releases.
 var shippedDigests = sync.OnceValue(func() (list []string) {
 	list = []string{ // digests of version 1 of the plans default, j1, j2 and l
 		"1a47a5cf97860f5f143cea6930046ec39a8aac556c777b33bd3ceeedb9168cb8",

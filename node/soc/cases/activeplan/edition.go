@@ -34,6 +34,8 @@ type Edition struct {
 	above         []*Edition // the higher plans that it was checked against
 }
 
+// readEdition parses a plan. base resolves the ID of the plan that it is based on, whose texts become part of the
+// edition.
 func readEdition(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
 	e := &Edition{texts: [][]byte{text}}
 	var err error
@@ -97,6 +99,7 @@ func Unpack(packed []byte, want string) (*Edition, error) {
 	return readTextChain(bytes.SplitN(all, []byte{0}, textsMax))
 }
 
+// readTextChain parses texts[0] as a plan that is based on texts[1], and so on.
 func readTextChain(texts [][]byte) (*Edition, error) {
 	if len(texts) == 0 {
 		return nil, errors.New("it did not come with the plan")

@@ -71,6 +71,8 @@ func (s *Service) Calendars() policy.Builder {
 	}}
 }
 
+// readIssued parses an issued plan. above lists the plans accepted so far, highest issuer first. The plan may be based
+// on one of them or on a built-in plan, and must respect the constraints of those from other issuers.
 func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
 		for _, a := range slices.Backward(above) {
@@ -105,6 +107,7 @@ func (n nearestIssuerBuilder[T]) Build(
 	var all []*T
 	var last *T
 	refused := map[policy.Key]string{}
+	// Read the policies from the top of the tree down. A shorter code prefix means a higher issuer.
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())),
 			cmp.Compare(a.Name, b.Name))

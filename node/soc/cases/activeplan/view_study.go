@@ -24,7 +24,9 @@ type Reader struct {
 	HasHolder func(role string) bool // reports whether a person in the directory holds the role
 }
 
-// Study compares a draft with the plan in force, or an issued version of that plan with the previous version.
+// Study returns an outline of an emergency plan and its changes. It compares a draft with the plan in force, or an
+// issued version of that plan with the previous version. A plan that does not parse is reported in Mistakes, and the
+// plan in force is shown instead.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	current := r.InForce()
 	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
@@ -68,6 +70,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
 	for _, role := range shown.Roles {
+		// List the roles of this site that nobody holds. The notice approver is optional.
 		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.HasHolder(role.EN) {
 			study.Vacant = append(study.Vacant, outline.Word(role.Word))
 		}
