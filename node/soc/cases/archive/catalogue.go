@@ -150,11 +150,11 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []b
 	return c.view(func(b *bbolt.Bucket) {
 		cursor := b.Cursor()
 		first := append([]byte(prefixTags), from...)
-		back := cursor.Prev
+		stepBack := cursor.Prev
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
-			back = cursor.Last
+			stepBack = cursor.Last
 		}
-		for k, v := back(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
+		for k, v := stepBack(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
 			if order := k[len(prefixTags):]; hasAll(v, tags) &&
 				!each(order, b.Get(append([]byte(prefixSummary), order...))) {
 				return
@@ -163,9 +163,9 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []b
 	})
 }
 
-func hasAll(has, tags []byte) bool {
-	for ; len(tags) > 0; tags = tags[tagBytes:] {
-		if !bytes.Contains(has, tags[:tagBytes]) {
+func hasAll(itemTags, wanted []byte) bool {
+	for ; len(wanted) > 0; wanted = wanted[tagBytes:] {
+		if !bytes.Contains(itemTags, wanted[:tagBytes]) {
 			return false
 		}
 	}

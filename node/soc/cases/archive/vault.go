@@ -81,14 +81,14 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	return v.Update(ctx)
 }
 
-func (v *Vault) decodeRecord(record []byte) (l pieceHeader, piece []byte, err error) {
+func (v *Vault) decodeRecord(record []byte) (header pieceHeader, piece []byte, err error) {
 	plain, err := v.sealer.Open(nil, record, []byte(sealContext))
 	if err != nil {
-		return l, nil, err
+		return header, nil, err
 	}
 	head, piece, _ := bytes.Cut(plain, []byte("\n"))
-	err = json.Unmarshal(head, &l)
-	return l, piece, err
+	err = json.Unmarshal(head, &header)
+	return header, piece, err
 }
 
 // Get returns the content of an item, checked against its digest.
@@ -103,12 +103,12 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		l, piece, err := v.decodeRecord(record)
+		header, piece, err := v.decodeRecord(record)
 		if err != nil {
 			return nil, fmt.Errorf("read %s in the archive: %w", name, err)
 		}
 		content = append(content, piece...)
-		want = l.Digest
+		want = header.Digest
 	}
 	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], want) {
 		return nil, ErrUnknown
@@ -155,13 +155,13 @@ func (v *Vault) Update(ctx context.Context) error {
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
 			// otherwise it is from an earlier epoch of the site, whose key is lost
-			if l, _, err := v.decodeRecord(record); err == nil {
+			if header, _, err := v.decodeRecord(record); err == nil {
 				batch = append(batch, entry{
-					l,
+					header,
 					position,
 					recordMark(record),
-					v.blindTags(l.Tags),
-					v.sealer.Seal(nil, l.Summary, []byte(l.Order)),
+					v.blindTags(header.Tags),
+					v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
 				})
 			}
 			return len(batch) < catalogueBatchSize
