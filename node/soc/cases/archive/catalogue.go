@@ -14,8 +14,9 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// The catalogue's single bucket and its key prefixes. Tags are stored separately from summaries, so that a search reads
-// few pages.
+// The catalogue's single bucket and its key prefixes. "Order" is an item's sort key, "position" is a journal position,
+// and blinded tags are short keyed hashes of an item's tags. Tags are stored separately from summaries, so that a
+// search reads few pages.
 const (
 	bucket        = "catalogue"
 	prefixName    = "n" // name → digest of the newest complete content
@@ -25,6 +26,7 @@ const (
 	keyLast       = "l" // → position and mark of the last record
 )
 
+// catalogue is a local index of the archived items. It can be rebuilt from the journal.
 type catalogue struct {
 	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the
 	// catalogue is then rebuilt.
@@ -122,6 +124,7 @@ func (c *catalogue) addEntries(batch []entry) error {
 			position := binary.BigEndian.AppendUint64(nil, e.position)
 			put(fmt.Sprintf("%s%05d", piecesKey(e.Name, e.Digest), e.Piece), position)
 			put(keyLast, append(position, e.mark...))
+			// An item becomes visible only with its last piece.
 			if e.Piece < e.Pieces-1 {
 				continue
 			}
@@ -135,6 +138,7 @@ func (c *catalogue) addEntries(batch []entry) error {
 	}))
 }
 
+// positions returns the journal positions of the pieces of an item's newest content, in order.
 func (c *catalogue) positions(name string) (list []uint64, err error) {
 	err = c.view(func(b *bbolt.Bucket) {
 		prefix := piecesKey(name, b.Get([]byte(prefixName+name)))
@@ -146,11 +150,14 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 	return list, err
 }
 
+// scan calls each for the items that have from <= order < before and all the blinded tags, in descending order, until
+// each returns false.
 func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
 		cursor := b.Cursor()
 		first := append([]byte(prefixTags), from...)
 		stepBack := cursor.Prev
+		// Start at the last key below before. If no key follows before, that is the last key of the bucket.
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
 			stepBack = cursor.Last
 		}

@@ -154,7 +154,7 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			// otherwise it is from an earlier epoch of the site, whose key is lost
+			// A record that does not decode is from an earlier epoch of the site, whose key is lost. It is skipped.
 			if header, _, err := v.decodeRecord(record); err == nil {
 				batch = append(batch, entry{
 					header,
@@ -169,6 +169,7 @@ func (v *Vault) Update(ctx context.Context) error {
 		if err == nil && len(batch) > 0 {
 			err = v.addEntries(batch)
 		}
+		// If the catalogue turns out to be damaged, rebuild it once.
 		if canRetry && v.broken.Load() {
 			canRetry = false
 			continue
@@ -205,6 +206,8 @@ func (v *Vault) resume(ctx context.Context) error {
 
 const tagBytes = 4
 
+// blindTags concatenates a short keyed hash of each tag, so that the catalogue can be searched without storing the tags
+// in clear.
 func (v *Vault) blindTags(tags []string) []byte {
 	var b []byte
 	for _, tag := range tags {
