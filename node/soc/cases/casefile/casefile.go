@@ -33,14 +33,14 @@ type envelope struct {
 }
 
 // Seal signs an export and returns the content of its file.
-func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
+func Seal(export *cases.Export, site assertion.Signer) (file []byte, err error) {
 	e := envelope{Chain: site.Chain()}
-	e.Case, err = json.Marshal(x)
+	e.Case, err = json.Marshal(export)
 	if err == nil {
 		e.Signature, err = site.Sign(exportLabel, e.Case)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("sign the export of %s: %w", x.Number, err)
+		return nil, fmt.Errorf("sign the export of %s: %w", export.Number, err)
 	}
 	return json.Marshal(e)
 }
@@ -56,29 +56,29 @@ func SignReceipt(receipt []byte, site assertion.Signer) ([]byte, error) {
 
 // Open verifies a file against the root certificate that it contains, and returns that root's fingerprint. The caller
 // must check that it is the expected root of trust.
-func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
+func Open(file []byte) (export *cases.Export, root gmcrypto.Fingerprint, err error) {
 	var e envelope
-	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &x) != nil || x == nil {
+	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &export) != nil || export == nil {
 		return nil, root, errors.New("this is not a case export, or it is incomplete")
 	}
-	roots, err := e.verify(exportLabel, e.Case, x.Site, x.At)
+	roots, err := e.verify(exportLabel, e.Case, export.Site, export.At)
 	if err != nil {
 		return nil, root, err
 	}
-	if err := x.CheckReceipts(func(by identity.Site, at time.Time, text, signedReceipt []byte) error {
-		var v envelope
-		if json.Unmarshal(signedReceipt, &v) != nil {
+	if err := export.CheckReceipts(func(by identity.Site, at time.Time, text, signedReceipt []byte) error {
+		var receipt envelope
+		if json.Unmarshal(signedReceipt, &receipt) != nil {
 			return fmt.Errorf("site %.12q has not signed it", by)
 		}
-		theirs, err := v.verify(receiptLabel, text, by, at)
-		if err == nil && !slices.Contains(roots, theirs[0]) {
+		receiptRoots, err := receipt.verify(receiptLabel, text, by, at)
+		if err == nil && !slices.Contains(roots, receiptRoots[0]) {
 			err = fmt.Errorf("site %.12q has signed it in another tree", by)
 		}
 		return err
 	}); err != nil {
 		return nil, root, err
 	}
-	return x, roots[0], nil
+	return export, roots[0], nil
 }
 
 // verify checks the signature, and returns the signer's root of trust followed by the earlier roots that it replaced.
