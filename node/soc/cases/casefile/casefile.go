@@ -94,6 +94,7 @@ func (e *envelope) verify(
 		if err != nil {
 			return nil, fmt.Errorf("read who has signed it: %w", err)
 		}
+		// The roots are the certificates of the last site in the chain, so start again at each change of site.
 		if i > 0 && chain[i].Site() != chain[i-1].Site() {
 			roots = nil
 		}
