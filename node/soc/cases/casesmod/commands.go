@@ -158,13 +158,13 @@ func (k caseKind) open() command.Command {
 		Help:    texts.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			o := k.openingFlags(f)
+			opening := k.openingFlags(f)
 			c, err := caseClient(f, args, 0, 1, "one title, in quotes")
 			if err != nil {
 				return err
 			}
-			o.Title = strings.Join(f.Args, "")
-			v, err := OpenCase(ctx, c, *o)
+			opening.Title = strings.Join(f.Args, "")
+			v, err := OpenCase(ctx, c, *opening)
 			if err != nil {
 				return err
 			}
@@ -177,31 +177,31 @@ func (k caseKind) open() command.Command {
 }
 
 func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
-	o := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
-	f.StringVar(&o.Text, "text", "", "what was found")
-	f.StringVar(&o.Class, "class", "", "one of the plan's")
-	f.BoolVar(&o.Drill, "drill", false, "it counts nowhere")
-	f.Func("task", "what is to be done", appendFlagValue(&o.Tasks))
-	f.Func("field", "of its form", func(s string) error { return parseAssignments(o.Fields, s) })
+	opening := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
+	f.StringVar(&opening.Text, "text", "", "what was found")
+	f.StringVar(&opening.Class, "class", "", "one of the plan's")
+	f.BoolVar(&opening.Drill, "drill", false, "it counts nowhere")
+	f.Func("task", "what is to be done", appendFlagValue(&opening.Tasks))
+	f.Func("field", "of its form", func(s string) error { return parseAssignments(opening.Fields, s) })
 	switch k {
 	case warnings:
-		f.StringVar(&o.Colour, "colour", "", "blue, yellow, orange or red")
-		f.StringVar(&o.Indicators, "indicators", "", "name of an issued list")
-		f.Func("target", "a site with all below it", appendFlagValue(&o.Targets))
+		f.StringVar(&opening.Colour, "colour", "", "blue, yellow, orange or red")
+		f.StringVar(&opening.Indicators, "indicators", "", "name of an issued list")
+		f.Func("target", "a site with all below it", appendFlagValue(&opening.Targets))
 		f.Alias("site", "target")
-		return o
+		return opening
 	case tickets:
-		f.IntVar(&o.Severity, "severity", 0, "1 critical to 4 low")
+		f.IntVar(&opening.Severity, "severity", 0, "1 critical to 4 low")
 	case incidents:
-		f.StringVar(&o.Informant, "informant", "", "who told of it")
-		f.Func("occurred", "when", parseTimeFlag(&o.Occurred))
+		f.StringVar(&opening.Informant, "informant", "", "who told of it")
+		f.Func("occurred", "when", parseTimeFlag(&opening.Occurred))
 	}
-	f.Func("group", "of alerts", appendFlagValue(&o.Groups))
-	f.StringVar((*string)(&o.Site), "site", "", "whose case it is")
-	f.StringVar(&o.Unit, "unit", "", "ID or name")
-	f.StringVar(&o.Address, "address", "", "of the asset")
-	f.StringVar(&o.Source, "source", "", "how it became known")
-	return o
+	f.Func("group", "of alerts", appendFlagValue(&opening.Groups))
+	f.StringVar((*string)(&opening.Site), "site", "", "whose case it is")
+	f.StringVar(&opening.Unit, "unit", "", "ID or name")
+	f.StringVar(&opening.Address, "address", "", "of the asset")
+	f.StringVar(&opening.Source, "source", "", "how it became known")
+	return opening
 }
 
 func (k caseKind) enter() command.Command {
@@ -219,22 +219,22 @@ as 3m for three minutes ago. --stated names the person of another office who rep
 in the console.`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			in := cases.Entry{Attrs: map[string]string{}}
-			f.StringVar(&in.By, "by", "", "in which role")
-			f.StringVar(&in.Text, "text", "", "what there is to say")
-			f.StringVar(&in.Stated, "stated", "", "who of that office said so")
-			f.Func("to", "a role", appendFlagValue(&in.To))
-			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&in.Groups))
-			f.Func("at", "when it happened", parseTimeFlag(&in.At))
+			entry := cases.Entry{Attrs: map[string]string{}}
+			f.StringVar(&entry.By, "by", "", "in which role")
+			f.StringVar(&entry.Text, "text", "", "what there is to say")
+			f.StringVar(&entry.Stated, "stated", "", "who of that office said so")
+			f.Func("to", "a role", appendFlagValue(&entry.To))
+			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&entry.Groups))
+			f.Func("at", "when it happened", parseTimeFlag(&entry.At))
 			c, v, err := k.load(ctx, f, args, 2, -1, "the number of a case, and an event")
 			if err != nil {
 				return err
 			}
-			in.What = f.Args[1]
-			if err := parseAssignments(in.Attrs, f.Args[2:]...); err != nil {
+			entry.What = f.Args[1]
+			if err := parseAssignments(entry.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
-			v, err = EnterCase(ctx, c, v.Number, in)
+			v, err = EnterCase(ctx, c, v.Number, entry)
 			if err != nil {
 				return err
 			}

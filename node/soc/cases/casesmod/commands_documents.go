@@ -194,39 +194,39 @@ func planEvaluateCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			x, root, err := casefile.Open(file)
+			export, root, err := casefile.Open(file)
 			if err == nil && cmp.Or(want, root) != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", f.Args[0], err)
 			}
-			return printEvaluation(f, x, root)
+			return printEvaluation(f, export, root)
 		},
 	}
 }
 
-func printEvaluation(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) error {
-	row, clocks, err := x.Evaluate()
+func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Fingerprint) error {
+	row, deadlines, err := export.Evaluate()
 	if err != nil {
 		return err
 	}
 	if !*f.JSON {
 		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"),
-			"signed by", f.Sprintf("%s at %s", x.Site, formatMinute(x.At)), "root", root)
+			"signed by", f.Sprintf("%s at %s", export.Site, formatMinute(export.At)), "root", root)
 	}
-	return errors.Join(err, command.PrintAll(f, clocks,
-		[]string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(k cases.Clock) []any {
-			verdict := f.T(k.State)
-			if k.LateBy > 0 {
-				verdict = f.Sprintf("%s by %s", verdict, k.LateBy.Round(time.Second))
+	return errors.Join(err, command.PrintAll(f, deadlines,
+		[]string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(deadline cases.Clock) []any {
+			verdict := f.T(deadline.State)
+			if deadline.LateBy > 0 {
+				verdict = f.Sprintf("%s by %s", verdict, deadline.LateBy.Round(time.Second))
 			}
-			if k.Unproven {
+			if deadline.Unproven {
 				verdict += f.T(", by the sender's word")
 			}
 			return []any{
-				k.Via.ZH + k.What.ZH, k.From.ZH, formatMinute(k.Due),
-				formatMinute(k.Done), formatMinute(k.Received), verdict, k.Clause,
+				deadline.Via.ZH + deadline.What.ZH, deadline.From.ZH, formatMinute(deadline.Due),
+				formatMinute(deadline.Done), formatMinute(deadline.Received), verdict, deadline.Clause,
 			}
 		}))
 }

@@ -18,8 +18,8 @@ import (
 )
 
 func (m *Module) Sites() (list []stats.Site, _ error) {
-	sum, err := m.tree.Subtree()
-	for _, s := range sum.GetSites() {
+	subtree, err := m.tree.Subtree()
+	for _, s := range subtree.GetSites() {
 		list = append(list, stats.Site{
 			Code:   identity.Site(s.GetSite()),
 			Parent: identity.Site(s.GetParent()),

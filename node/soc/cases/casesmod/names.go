@@ -38,8 +38,8 @@ func (m *Module) siteNames() map[identity.Site]string {
 	for _, c := range m.Cred.SiteChain() {
 		names[c.Site()] = c.Name()
 	}
-	sum, _ := m.tree.Subtree() // on error, the offices below are named by their tier alone
-	for _, s := range sum.GetSites() {
+	subtree, _ := m.tree.Subtree() // on error, the offices below are named by their tier alone
+	for _, s := range subtree.GetSites() {
 		names[identity.Site(s.GetSite())] = s.GetName()
 	}
 	return names

@@ -50,16 +50,16 @@ type caseInput[T any] struct {
 
 // HandleCase adds a route that requires the right to handle cases, and passes the caller's identity to f.
 func HandleCase[I, O any](
-	s *api.Router,
+	router *api.Router,
 	engine CasesPort,
 	o api.Operation,
 	f func(context.Context, cases.Caller, *I) (O, error),
 ) {
 	o.Need = user.RightCases
-	api.Handle(s, "cases", o, func(ctx context.Context, in *I) (out O, err error) {
-		who, err := engine.Caller(ctx)
+	api.Handle(router, "cases", o, func(ctx context.Context, in *I) (out O, err error) {
+		caller, err := engine.Caller(ctx)
 		if err == nil {
-			out, err = f(ctx, who, in)
+			out, err = f(ctx, caller, in)
 		}
 		return out, CaseProblem(err)
 	})
@@ -81,7 +81,7 @@ func CaseProblem(err error) error {
 	return err
 }
 
-func caseRoutes(s *api.Router, engine CasesPort) {
+func caseRoutes(router *api.Router, engine CasesPort) {
 	type (
 		numberInput struct {
 			Number string `path:"number" maxLength:"100"`
@@ -89,117 +89,117 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 		vocabularyInput struct {
 			Case string `query:"case" maxLength:"100" doc:"whose plan; default: the one in force"`
 		}
-		edit struct {
+		editInput struct {
 			Number string `path:"number" maxLength:"100"`
 			Form   string `path:"form" maxLength:"100"`
 			Body   cases.Edit
 		}
-		file struct {
+		fileInput struct {
 			Number string `path:"number" maxLength:"100"`
 			SM3    string `path:"sm3" maxLength:"64"`
 		}
 	)
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteCases,
 		ID:      "cases",
 		Summary: "Incidents, tickets, warnings and periods; a unit's user gets its own",
 	},
-		func(ctx context.Context, who cases.Caller, f *cases.Filter) (cases.Listing, error) {
-			return engine.List(ctx, who, *f)
+		func(ctx context.Context, caller cases.Caller, f *cases.Filter) (cases.Listing, error) {
+			return engine.List(ctx, caller, *f)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteCasesDue,
 		ID:      "cases-due",
 		Summary: "Open clocks of all cases, the soonest first",
 	},
-		func(ctx context.Context, who cases.Caller, f *cases.Filter) ([]cases.Due, error) {
-			return engine.Due(ctx, who, *f)
+		func(ctx context.Context, caller cases.Caller, f *cases.Filter) ([]cases.Due, error) {
+			return engine.Due(ctx, caller, *f)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteCaseConduct,
 		ID:      "case-conduct",
 		Summary: "Late, missing, false and withheld reports, by office and unit",
 	},
-		func(ctx context.Context, who cases.Caller, f *cases.Filter) ([]cases.Conduct, error) {
-			return engine.Conduct(ctx, who, *f)
+		func(ctx context.Context, caller cases.Caller, f *cases.Filter) ([]cases.Conduct, error) {
+			return engine.Conduct(ctx, caller, *f)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteCaseVocabulary,
 		ID:      "case-vocabulary",
 		Summary: "Classes, facts, levels, roles and forms of a plan",
 	},
-		func(ctx context.Context, who cases.Caller, in *vocabularyInput) (cases.Vocabulary, error) {
-			return engine.Vocabulary(ctx, who, in.Case)
+		func(ctx context.Context, caller cases.Caller, in *vocabularyInput) (cases.Vocabulary, error) {
+			return engine.Vocabulary(ctx, caller, in.Case)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:   "POST",
 		Path:     RouteCaseAdvice,
 		ID:       "case-advice",
 		ReadOnly: true,
 		Summary:  "The level that some facts call for, and why",
 	},
-		func(ctx context.Context, who cases.Caller, in *api.Body[AdviceRequest]) (cases.Advice, error) {
-			return engine.Advise(ctx, who, in.Body.Case, in.Body.Facts)
+		func(ctx context.Context, caller cases.Caller, in *api.Body[AdviceRequest]) (cases.Advice, error) {
+			return engine.Advise(ctx, caller, in.Body.Case, in.Body.Facts)
 		})
-	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCases, ID: "open-case", Summary: "Open a case"},
-		func(ctx context.Context, who cases.Caller, in *api.Body[cases.Opening]) (cases.View, error) {
-			return engine.Open(ctx, who, in.Body)
+	HandleCase(router, engine, api.Operation{Method: "POST", Path: RouteCases, ID: "open-case", Summary: "Open a case"},
+		func(ctx context.Context, caller cases.Caller, in *api.Body[cases.Opening]) (cases.View, error) {
+			return engine.Open(ctx, caller, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteCase,
 		ID:      "case",
 		Summary: "How a case stands, and what can be done",
 	},
-		func(ctx context.Context, who cases.Caller, in *numberInput) (cases.View, error) {
-			return engine.View(ctx, who, in.Number)
+		func(ctx context.Context, caller cases.Caller, in *numberInput) (cases.View, error) {
+			return engine.View(ctx, caller, in.Number)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:      "POST",
 		Path:        RouteCaseEvents,
 		ID:          "enter-case-event",
 		Summary:     "Write down what has happened",
 		Description: "What the plan refuses has its Chinese words in the hint.",
 	},
-		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Entry]) (cases.View, error) {
-			return engine.Enter(ctx, who, in.Number, in.Body)
+		func(ctx context.Context, caller cases.Caller, in *caseInput[cases.Entry]) (cases.View, error) {
+			return engine.Enter(ctx, caller, in.Number, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "PATCH",
 		Path:    RouteCaseForm,
 		ID:      "edit-case-form",
 		Summary: "Write into a draft",
 	},
-		func(ctx context.Context, who cases.Caller, in *edit) (cases.View, error) {
-			return engine.Edit(ctx, who, in.Number, in.Form, in.Body)
+		func(ctx context.Context, caller cases.Caller, in *editInput) (cases.View, error) {
+			return engine.Edit(ctx, caller, in.Number, in.Form, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "POST",
 		Path:    RouteCaseFiles,
 		ID:      "add-case-file",
 		BodyMax: cases.FileBytesMax * 3 / 2,
 		Summary: "Add evidence or proof",
 	},
-		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Upload]) (cases.View, error) {
-			return engine.Attach(ctx, who, in.Number, in.Body)
+		func(ctx context.Context, caller cases.Caller, in *caseInput[cases.Upload]) (cases.View, error) {
+			return engine.Attach(ctx, caller, in.Number, in.Body)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteCaseFile,
 		ID:      "case-file",
 		Audited: true,
 		Summary: "A file, checked against its digest",
 	},
-		func(ctx context.Context, who cases.Caller, in *file) (cases.Upload, error) {
-			return engine.File(ctx, who, in.Number, in.SM3)
+		func(ctx context.Context, caller cases.Caller, in *fileInput) (cases.Upload, error) {
+			return engine.File(ctx, caller, in.Number, in.SM3)
 		})
 }
 
-func registerRoutes(s *api.Router, engine CasesPort) {
+func registerRoutes(router *api.Router, engine CasesPort) {
 	type (
 		listInput struct {
 			Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
@@ -208,37 +208,37 @@ func registerRoutes(s *api.Router, engine CasesPort) {
 			ID   string        `path:"id" maxLength:"64"`
 			Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 		}
-		record struct {
+		recordInput struct {
 			ID   string `path:"id" maxLength:"64"`
 			Body cases.Entry
 		}
 	)
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteRegisters,
 		ID:      "registers",
 		Summary: "The plan's registers, and when each is due",
 	},
-		func(ctx context.Context, who cases.Caller, in *listInput) ([]cases.RecordList, error) {
-			return engine.Registers(ctx, who, in.Site)
+		func(ctx context.Context, caller cases.Caller, in *listInput) ([]cases.RecordList, error) {
+			return engine.Registers(ctx, caller, in.Site)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteRegister,
 		ID:      "register",
 		Summary: "A register with its records",
 	},
-		func(ctx context.Context, who cases.Caller, in *registerInput) (cases.RecordList, error) {
-			return engine.Register(ctx, who, in.Site, in.ID)
+		func(ctx context.Context, caller cases.Caller, in *registerInput) (cases.RecordList, error) {
+			return engine.Register(ctx, caller, in.Site, in.ID)
 		})
-	HandleCase(s, engine, api.Operation{
+	HandleCase(router, engine, api.Operation{
 		Method:  "POST",
 		Path:    RouteRegister,
 		ID:      "add-register-record",
 		Summary: "Add a record, or replace one",
 	},
-		func(ctx context.Context, who cases.Caller, in *record) (cases.RecordList, error) {
-			return engine.Record(ctx, who, in.ID, in.Body)
+		func(ctx context.Context, caller cases.Caller, in *recordInput) (cases.RecordList, error) {
+			return engine.Record(ctx, caller, in.ID, in.Body)
 		})
 }
 
@@ -260,16 +260,16 @@ func caseQuery(f cases.Filter) url.Values {
 
 // HandleAsMember adds a route whose handler receives the caller's roles in the emergency plan.
 func HandleAsMember[I, O any](
-	s *api.Router,
+	router *api.Router,
 	engine CasesPort,
 	tag string,
 	o api.Operation,
 	f func(context.Context, cases.Caller, *I) (O, error),
 ) {
-	api.HandleStored(s, tag, o, func(ctx context.Context, in *I) (out O, err error) {
-		who, err := engine.Caller(ctx)
+	api.HandleStored(router, tag, o, func(ctx context.Context, in *I) (out O, err error) {
+		caller, err := engine.Caller(ctx)
 		if err == nil {
-			out, err = f(ctx, who, in)
+			out, err = f(ctx, caller, in)
 		}
 		return out, err
 	})

@@ -36,7 +36,7 @@ type fileResponse struct {
 
 // HandleFile adds a GET route that returns a file, whose extension determines the media type. Each download is audited.
 func HandleFile[I any](
-	s *api.Router,
+	router *api.Router,
 	engine CasesPort,
 	o api.Operation,
 	f func(context.Context, cases.Caller, *I) (name string, content []byte, err error),
@@ -47,32 +47,32 @@ func HandleFile[I any](
 	o.Audited = true
 	described := o.Describe("cases")
 	described.Responses = map[string]*huma.Response{"200": {Content: map[string]*huma.MediaType{anyFile: {}}}}
-	huma.Register(s.Huma, described, func(ctx context.Context, in *I) (*fileResponse, error) {
-		who, err := engine.Caller(ctx)
+	huma.Register(router.Huma, described, func(ctx context.Context, in *I) (*fileResponse, error) {
+		caller, err := engine.Caller(ctx)
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
+			return nil, router.Problem(ctx, o.ID, err)
 		}
-		name, content, err := f(ctx, who, in)
+		name, content, err := f(ctx, caller, in)
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, CaseProblem(err))
+			return nil, router.Problem(ctx, o.ID, CaseProblem(err))
 		}
-		kind, disposition := anyFile, "attachment"
+		mediaType, disposition := anyFile, "attachment"
 		switch format := path.Ext(name)[1:]; format {
 		case printdoc.PDF:
-			kind = printdoc.MediaType(format)
+			mediaType = printdoc.MediaType(format)
 			disposition = "inline"
 		case printdoc.DOCX:
-			kind = printdoc.MediaType(format)
+			mediaType = printdoc.MediaType(format)
 		case spreadsheet.CSV, spreadsheet.XLSX:
-			kind = spreadsheet.MediaType(format)
+			mediaType = spreadsheet.MediaType(format)
 		}
-		return &fileResponse{kind, mime.FormatMediaType(disposition, map[string]string{"filename": name}), content}, nil
+		return &fileResponse{mediaType, mime.FormatMediaType(disposition, map[string]string{"filename": name}), content}, nil
 	})
 }
 
-func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
+func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 	type (
-		form struct {
+		formInput struct {
 			Number string `path:"number" maxLength:"100"`
 			Form   string `path:"form" maxLength:"100" doc:"the name of a form for its draft, or the ID of a report or an approval"`
 			Format string `query:"format" enum:"pdf,docx" default:"pdf"`
@@ -80,52 +80,52 @@ func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 		numberInput struct {
 			Number string `path:"number" maxLength:"100"`
 		}
-		register struct {
+		registerInput struct {
 			ID     string        `path:"id" maxLength:"64"`
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 			Format string        `query:"format" enum:"xlsx,csv" default:"xlsx"`
 		}
 	)
-	HandleFile(s, engine, api.Operation{
+	HandleFile(router, engine, api.Operation{
 		Path:    RouteCasePrint,
 		ID:      "print-case-paper",
 		Summary: "A form, warning, notice or approval as an official document",
 	},
-		func(ctx context.Context, who cases.Caller, in *form) (string, []byte, error) {
-			p, err := engine.Document(ctx, who, in.Number, in.Form)
+		func(ctx context.Context, caller cases.Caller, in *formInput) (string, []byte, error) {
+			doc, err := engine.Document(ctx, caller, in.Number, in.Form)
 			if err != nil {
 				return "", nil, err
 			}
-			file, err := m.Document(&p).Print(in.Format)
-			return in.Number + " " + p.Form.ZH + "." + in.Format, file, err
+			file, err := m.Document(&doc).Print(in.Format)
+			return in.Number + " " + doc.Form.ZH + "." + in.Format, file, err
 		})
-	HandleFile(s, engine, api.Operation{
+	HandleFile(router, engine, api.Operation{
 		Path:    RouteCaseExport,
 		ID:      "export-case",
 		Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge",
 	},
-		func(ctx context.Context, who cases.Caller, in *numberInput) (string, []byte, error) {
-			x, err := engine.Export(ctx, who, in.Number)
+		func(ctx context.Context, caller cases.Caller, in *numberInput) (string, []byte, error) {
+			export, err := engine.Export(ctx, caller, in.Number)
 			if err != nil {
 				return "", nil, err
 			}
-			file, err := m.Seal(x)
+			file, err := m.Seal(export)
 			return in.Number + ".json", file, err
 		})
-	HandleFile(s, engine, api.Operation{
+	HandleFile(router, engine, api.Operation{
 		Path:    RouteRegisterPrint,
 		ID:      "print-register",
 		Summary: "A register as a table",
 	},
-		func(ctx context.Context, who cases.Caller, in *register) (string, []byte, error) {
+		func(ctx context.Context, caller cases.Caller, in *registerInput) (string, []byte, error) {
 			var file bytes.Buffer
-			r, err := engine.Register(ctx, who, in.Site, in.ID)
+			r, err := engine.Register(ctx, caller, in.Site, in.ID)
 			if err == nil {
 				err = spreadsheet.Write(&file, in.Format, render.Register(&r))
 			}
 			return r.What.ZH + "." + in.Format, file.Bytes(), err
 		})
-	api.Handle(s, "cases", api.Operation{
+	api.Handle(router, "cases", api.Operation{
 		Method:   "POST",
 		Path:     RoutePlanStudy,
 		ID:       "study-plan",

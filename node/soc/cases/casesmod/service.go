@@ -100,7 +100,7 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 // caseTree returns the sites that cases are exchanged with. Third-party platforms keep no cases, and are listed
 // separately.
 func (m *Module) caseTree() (t cases.Tree, err error) {
-	sum, err := m.tree.Subtree()
+	subtree, err := m.tree.Subtree()
 	if err != nil {
 		return t, err
 	}
@@ -113,7 +113,7 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	if parent := m.Parent().GetSite(); parent != "" {
 		t.Neighbours = append(t.Neighbours, identity.Site(parent))
 	}
-	for _, s := range sum.GetSites() {
+	for _, s := range subtree.GetSites() {
 		if site := identity.Site(s.GetSite()); !thirdParty[site] {
 			t.Sites = append(t.Sites, site)
 			if s.GetParent() == m.Site.String() {
