@@ -43,7 +43,8 @@ func AddCaseFile(ctx context.Context, c *api.Client, number string, u cases.Uplo
 	return api.Post[cases.View](ctx, c, api.Fill(RouteCaseFiles, number), u)
 }
 
-// Registers lists the registers of a site; "" means the node's own site.
+// Registers lists the registers of a site, which are the record books that the emergency plan requires. An empty site
+// means the node's own.
 func Registers(ctx context.Context, c *api.Client, site string) ([]cases.RecordList, error) {
 	return api.Get[[]cases.RecordList](ctx, c, RouteRegisters, api.Values("site", site))
 }

@@ -271,6 +271,7 @@ func (k caseKind) form() command.Command {
 	}, exampleCase)
 }
 
+// draftOf returns the case's draft form with the given Chinese or English name, or its first form if name is "".
 func draftOf(v *cases.View, name string) (*cases.Form, error) {
 	var names []string
 	for _, form := range v.Forms {
@@ -292,6 +293,7 @@ func fillDraft(
 	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
 	}
+	// Send the version of each field that the edit is based on.
 	for _, field := range form.Fields {
 		edit.Seen[field.Name] = field.Version
 	}
@@ -336,6 +338,7 @@ func (k caseKind) attach() command.Command {
 	}, exampleCase+` disk.img --text "原件在机房保险柜"`)
 }
 
+// readUpload hashes the whole file. It includes the content only if the file is small enough for the site to keep.
 func readUpload(path string) (cases.Upload, error) {
 	file, err := os.Open(path)
 	if err != nil {

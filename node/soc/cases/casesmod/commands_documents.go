@@ -54,9 +54,11 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
+// printRegisters prints one row for each register, a record book that the emergency plan requires.
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
 		func(r cases.RecordList) []any {
+			// Show the first deadline, or a blank one if there is none.
 			next := append(r.Clocks, cases.Clock{})[0]
 			return []any{
 				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause,
@@ -130,6 +132,7 @@ func registerAddCommand() command.Command {
 					entry.Attrs["replaces"] = *replaces
 				}
 				if *period != "" {
+					// The number of dashes selects the key: 2026 is a year, 2026-03 a month and 2026-03-12 a day.
 					entry.Attrs[[]string{"year", "month", "day"}[min(strings.Count(*period, "-"), 2)]] = *period
 				}
 				for _, pair := range f.Args[1:] {
@@ -195,6 +198,7 @@ func planEvaluateCommand() command.Command {
 				return err
 			}
 			export, root, err := casefile.Open(file)
+			// Without --root, any root is accepted.
 			if err == nil && cmp.Or(want, root) != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)
 			}

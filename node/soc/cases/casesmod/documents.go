@@ -17,6 +17,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// Sites lists this site and the sites below it.
 func (m *Module) Sites() (list []stats.Site, _ error) {
 	subtree, err := m.tree.Subtree()
 	for _, s := range subtree.GetSites() {
@@ -29,6 +30,7 @@ func (m *Module) Sites() (list []stats.Site, _ error) {
 	return list, err
 }
 
+// Sign signs a statement in the name of the calling user.
 func (m *Module) Sign(ctx context.Context, statement signature.Statement) (*signature.Signature, error) {
 	if c := api.CallerOf(ctx); c != nil {
 		return m.Users.Sign(ctx, c.Session, statement)

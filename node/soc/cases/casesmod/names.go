@@ -13,7 +13,8 @@ const (
 	missingNameRetryDelay = 5 * time.Second
 )
 
-// siteNames caches the names of sites, so that the register is not read for each office of each case.
+// siteNames caches the names of sites, so that the register of sites is not read again for every office that a case
+// names.
 type siteNames struct {
 	load func() map[identity.Site]string
 

@@ -36,7 +36,8 @@ type CasesPort struct {
 	Caller func(context.Context) (cases.Caller, error)
 }
 
-// AdviceRequest asks which level a plan's tables assign to the given facts.
+// AdviceRequest asks which level a plan's tables assign to the given facts. It uses the plan attached to Case, or the
+// plan in force if Case is empty.
 type AdviceRequest struct {
 	Case  string            `json:"case,omitempty" maxLength:"100" doc:"whose plan; default: the one in force"`
 	Facts map[string]string `json:"facts" maxProperties:"32"`
@@ -86,6 +87,7 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		numberInput struct {
 			Number string `path:"number" maxLength:"100"`
 		}
+		// vocabularyInput selects the plan attached to Case, or the plan in force if Case is empty.
 		vocabularyInput struct {
 			Case string `query:"case" maxLength:"100" doc:"whose plan; default: the one in force"`
 		}
@@ -178,9 +180,10 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 			return engine.Edit(ctx, caller, in.Number, in.Form, in.Body)
 		})
 	HandleCase(router, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteCaseFiles,
-		ID:      "add-case-file",
+		Method: "POST",
+		Path:   RouteCaseFiles,
+		ID:     "add-case-file",
+		// The limit leaves room for base64 encoding.
 		BodyMax: cases.FileBytesMax * 3 / 2,
 		Summary: "Add evidence or proof",
 	},
@@ -199,6 +202,7 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		})
 }
 
+// registerRoutes adds the routes of registers, the record books that the emergency plan requires.
 func registerRoutes(router *api.Router, engine CasesPort) {
 	type (
 		listInput struct {

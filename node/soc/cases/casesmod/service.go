@@ -80,6 +80,8 @@ func (m *Module) openCases() error {
 	return nil
 }
 
+// caseCaller returns the caller's identity, units and roles. A caller without a session is the operator on the local
+// socket.
 func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	c := api.CallerOf(ctx)
 	if c == nil || c.Session == nil {
@@ -88,8 +90,9 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.UnitsAndRoles(&a)
 	return cases.Caller{
-		Person:      cases.Person{Name: a.Name, Full: a.Full},
-		Staff:       a.May(user.RightAlerts),
+		Person: cases.Person{Name: a.Name, Full: a.Full},
+		Staff:  a.May(user.RightAlerts),
+		// A caller that uses an API token cannot sign.
 		CanSign:     c.Session.Token == "",
 		Units:       units,
 		Roles:       roles,
@@ -124,6 +127,7 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	return t, err
 }
 
+// hopOf returns an alert group as a hop (one step of an attack), and the site that the group comes from.
 func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.Site, error) {
 	g, _, err := m.triage.Service.Group(ctx, triage.ID(group))
 	if errors.Is(err, triage.ErrUnknown) || errors.Is(err, triage.ErrInvalid) {
@@ -135,18 +139,21 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 // groupsMax is the number of newest alert groups that are searched for tickets and exercises.
 const groupsMax = 10_000
 
+// groups returns the alert groups that match q. If q.Waiting is set, it returns only this site's groups that have been
+// open for that long.
 func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.Hop, err error) {
 	f := triage.Filter{From: q.From, To: q.To, Limit: groupsMax}
 	for _, severity := range q.Severities {
 		f.Levels = append(f.Levels, strconv.Itoa(severity))
 	}
 	if q.Waiting > 0 {
+		// The suffix "!" selects this site without its subtree.
 		f.Scope = triage.Scope(m.Site + "!")
 		f.States = []string{string(triage.StateOpen)}
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		// groups could not be triaged while the node was down
+		// The node must also have been running for that long, because nobody could triage the groups while it was down.
 		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting {
 			hops = append(hops, asHop(g))
 		}
