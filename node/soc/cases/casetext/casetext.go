@@ -46,13 +46,13 @@ func Conduct(w io.Writer, rows []cases.Conduct) error {
 // Brief writes the state of a case and its deadlines.
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.clocks(v))
+	return p.write(v, p.deadlines(v))
 }
 
 // Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.clocks(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.nextActions(v))
+	return p.write(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.nextActions(v))
 }
 
 // Fields writes the fields of a form.
@@ -150,7 +150,7 @@ func (p printer) notificationSummary(v *cases.View) string {
 	return joinNonEmpty(": ", p.T(messages[r.State]), joinNonEmpty(", ", people...))
 }
 
-func (p printer) clocks(v *cases.View) *terminal.Table {
+func (p printer) deadlines(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("owed", "due", "state", "by whom, to whom…")
 	for _, c := range v.Clocks {
 		state := p.T(c.State)
