@@ -223,6 +223,7 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 	return t
 }
 
+// nextActions lists the actions that the case currently offers to the user, as arguments of the "enter" command.
 func (p printer) nextActions(v *cases.View) *terminal.Table {
 	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
@@ -266,6 +267,7 @@ func (p printer) arguments(o *cases.Offer) string {
 			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
+	// Ask names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
 	for _, key := range o.Ask {
 		if key == "text" {
 			args = append(args, "--text …")
@@ -279,6 +281,7 @@ func (p printer) arguments(o *cases.Offer) string {
 	for _, to := range o.Entry.To {
 		args = append(args, "--to", shellQuote(to))
 	}
+	// The role is not the user's own, so the user must name the person of that office who made the statement.
 	if o.Foreign {
 		args = append(args, "--stated …")
 	}
