@@ -13,10 +13,10 @@ const minuteLayout = "2006-01-02 15:04"
 
 // annex returns the attack path and the retests that follow an investigation report. They reflect the current state of
 // the case, and are not signed.
-func annex(p *cases.Document) (blocks []printdoc.Block) {
-	if len(p.Path) > 0 {
+func annex(doc *cases.Document) (blocks []printdoc.Block) {
+	if len(doc.Path) > 0 {
 		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
-		for i, hop := range p.Path {
+		for i, hop := range doc.Path {
 			steps.Rows = append(steps.Rows, []string{
 				strconv.Itoa(i + 1),
 				hop.At.In(stats.Beijing()).Format(minuteLayout),
@@ -25,12 +25,12 @@ func annex(p *cases.Document) (blocks []printdoc.Block) {
 				hop.How,
 			})
 		}
-		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(p.Path)},
+		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(doc.Path)},
 			printdoc.Block{Table: steps})
 	}
-	if len(p.Vulnerabilities) > 0 {
+	if len(doc.Vulnerabilities) > 0 {
 		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
-		for _, v := range p.Vulnerabilities {
+		for _, v := range doc.Vulnerabilities {
 			row := []string{v.Name, "", "未复测", v.Text}
 			if !v.Retested.IsZero() {
 				row[1], row[2] = v.Retested.In(stats.Beijing()).Format(minuteLayout),

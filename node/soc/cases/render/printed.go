@@ -23,8 +23,8 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-func formBlock(p *cases.Document) (b printdoc.Block) {
-	for _, f := range p.Fields {
+func formBlock(doc *cases.Document) (b printdoc.Block) {
+	for _, f := range doc.Fields {
 		b.Fields = append(b.Fields, printdoc.FormRow{Name: f.Name, Value: f.Value})
 	}
 	return b
@@ -32,23 +32,23 @@ func formBlock(p *cases.Document) (b printdoc.Block) {
 
 // digest hashes the case number, the form, its template and every field. Date and addressees are left out, because one
 // approved text may be sent later and to several addressees.
-func digest(p *cases.Document) gmcrypto.Fingerprint {
+func digest(doc *cases.Document) gmcrypto.Fingerprint {
 	return (&printdoc.Document{
-		Number: p.Case.Number,
-		Title:  p.Form.ZH,
-		Drill:  p.Case.Drill,
-		Blocks: []printdoc.Block{{Text: p.Template}, formBlock(p)},
+		Number: doc.Case.Number,
+		Title:  doc.Form.ZH,
+		Drill:  doc.Case.Drill,
+		Blocks: []printdoc.Block{{Text: doc.Template}, formBlock(doc)},
 	}).Digest()
 }
 
 // Sign uses sign to obtain the signature of the person who approves the document in the role p.By.
-func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
+func Sign(doc *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
 	s, err := sign(signature.Statement{
-		Case:     p.Case.Number,
-		Subject:  p.Form.EN,
-		Role:     p.By.EN,
-		Level:    p.Case.Level.Key,
-		Document: digest(p),
+		Case:     doc.Case.Number,
+		Subject:  doc.Form.EN,
+		Role:     doc.By.EN,
+		Level:    doc.Case.Level.Key,
+		Document: digest(doc),
 	})
 	if err != nil {
 		return cases.Signature{}, err
@@ -58,12 +58,12 @@ func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signatur
 }
 
 // Verify checks that a signature was given for this document in the given role, and returns the signer's claim.
-func Verify(p *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
+func Verify(doc *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
 	var s signature.Signature
 	if err := json.Unmarshal(given.Proof, &s); err != nil {
 		return nil, fmt.Errorf("read a signature: %w", err)
 	}
-	if s.Document != digest(p) || s.Role != role {
+	if s.Document != digest(doc) || s.Role != role {
 		return nil, errors.New("the signature was given for another text, or in another role")
 	}
 	return &s.Claim, s.Verify(trust)
@@ -93,50 +93,50 @@ func (s Sender) qualifyRole(role string) string {
 
 // Document lays out a case document from the plan's template. In a template, "# " begins the title, [表格] inserts the
 // form and {名称} inserts a field. Parts of a line that are separated by several spaces are spread across the line.
-func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
-	d := &printdoc.Document{
-		Title: p.Form.ZH, Number: p.Case.Number, Drill: p.Case.Drill, Draft: p.Draft, Signed: digest(p),
-		Issuer: from.qualifyRole(p.By.ZH), Date: printdoc.Date(p.At),
+func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
+	printed := &printdoc.Document{
+		Title: doc.Form.ZH, Number: doc.Case.Number, Drill: doc.Case.Drill, Draft: doc.Draft, Signed: digest(doc),
+		Issuer: from.qualifyRole(doc.By.ZH), Date: printdoc.Date(doc.At),
 	}
-	if p.Version > 1 {
-		d.Number += fmt.Sprintf("（第 %d 版，改动：%s）", p.Version, strings.Join(p.Changed, "、"))
+	if doc.Version > 1 {
+		printed.Number += fmt.Sprintf("（第 %d 版，改动：%s）", doc.Version, strings.Join(doc.Changed, "、"))
 	}
 	// warnings and notices get the red masthead of official documents
-	if p.Case.Kind != cases.KindIncident && p.Template == "" {
-		d.Masthead = "网络安全" + p.Form.ZH
-		d.Title = p.Case.Title
+	if doc.Case.Kind != cases.KindIncident && doc.Template == "" {
+		printed.Masthead = "网络安全" + doc.Form.ZH
+		printed.Title = doc.Case.Title
 	}
 	values := map[string]string{
-		"收件":   addressees(p),
-		"日期":   d.Date,
-		"填报人":  cmp.Or(p.Who.Full, p.Who.Name),
+		"收件":   addressees(doc),
+		"日期":   printed.Date,
+		"填报人":  cmp.Or(doc.Who.Full, doc.Who.Name),
 		"电话":   from.Phone,
-		"发文机关": d.Issuer,
-		"编号":   p.Case.Number,
+		"发文机关": printed.Issuer,
+		"编号":   doc.Case.Number,
 	}
-	for _, step := range p.Approvals {
-		who, line := describeApproval(p, step, trust)
-		values["签发人"], d.Signatures = who, append(d.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
+	for _, step := range doc.Approvals {
+		who, line := describeApproval(doc, step, trust)
+		values["签发人"], printed.Signatures = who, append(printed.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
 	}
-	for _, f := range p.Fields {
+	for _, f := range doc.Fields {
 		values[f.Name] = f.Value
 	}
-	for line := range strings.Lines(cmp.Or(p.Template, "送：{收件}\n[表格]")) {
+	for line := range strings.Lines(cmp.Or(doc.Template, "送：{收件}\n[表格]")) {
 		line = strings.TrimSpace(line)
 		switch parts := fillLine(line, values); {
 		case line == "[表格]":
-			d.Blocks = append(d.Blocks, formBlock(p))
+			printed.Blocks = append(printed.Blocks, formBlock(doc))
 		case parts == nil, line == "{发文机关}": // the issuer is printed at the end of every document anyway
 		case strings.HasPrefix(line, "# "):
-			d.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
-		case columnGap.MatchString(line), p.Template == "":
-			d.Blocks = append(d.Blocks, printdoc.Block{Line: parts})
+			printed.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
+		case columnGap.MatchString(line), doc.Template == "":
+			printed.Blocks = append(printed.Blocks, printdoc.Block{Line: parts})
 		default:
-			d.Blocks = append(d.Blocks, printdoc.Block{Text: parts[0]})
+			printed.Blocks = append(printed.Blocks, printdoc.Block{Text: parts[0]})
 		}
 	}
-	d.Blocks = append(d.Blocks, annex(p)...)
-	return d
+	printed.Blocks = append(printed.Blocks, annex(doc)...)
+	return printed
 }
 
 // fillLine substitutes the placeholders of a line and returns its parts, omitting labels whose value is empty.
@@ -145,20 +145,20 @@ func fillLine(line string, values map[string]string) (parts []string) {
 		text := placeholder.ReplaceAllStringFunc(part, func(name string) string {
 			return values[strings.Trim(name, "{}")]
 		})
-		if bare := text != part && text == placeholder.ReplaceAllString(part, "") &&
-			strings.HasSuffix(text, "："); text != "" && !bare {
+		if emptyLabel := text != part && text == placeholder.ReplaceAllString(part, "") &&
+			strings.HasSuffix(text, "："); text != "" && !emptyLabel {
 			parts = append(parts, text)
 		}
 	}
 	return parts
 }
 
-func addressees(p *cases.Document) string {
-	if p.Case.Kind == cases.KindTicket {
-		return p.Case.Unit.Name
+func addressees(doc *cases.Document) string {
+	if doc.Case.Kind == cases.KindTicket {
+		return doc.Case.Unit.Name
 	}
 	var names []string
-	for _, to := range p.To {
+	for _, to := range doc.To {
 		if !slices.Contains(names, to.ZH) {
 			names = append(names, to.ZH)
 		}
@@ -167,7 +167,7 @@ func addressees(p *cases.Document) string {
 }
 
 // describeApproval returns the person who performed an approval step, and the line that describes the signature.
-func describeApproval(p *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
+func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
 	if step.At.IsZero() {
 		return "待签", "待签"
 	}
@@ -175,7 +175,7 @@ func describeApproval(p *cases.Document, step cases.Step, trust assertion.Trust)
 		who = cmp.Or(step.Stated, step.Who.Full, step.Who.Name) + "（待补签）"
 		return who, who
 	}
-	claim, err := Verify(p, step.Role.EN, step.Signature, trust)
+	claim, err := Verify(doc, step.Role.EN, step.Signature, trust)
 	if err != nil {
 		return "签名无效", "签名无效"
 	}
