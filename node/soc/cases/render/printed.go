@@ -41,7 +41,7 @@ func digest(doc *cases.Document) gmcrypto.Fingerprint {
 	}).Digest()
 }
 
-// Sign uses sign to obtain the signature of the person who approves the document in the role p.By.
+// Sign uses sign to obtain the signature of the person who approves the document in the role doc.By.
 func Sign(doc *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
 	s, err := sign(signature.Statement{
 		Case:     doc.Case.Number,
@@ -82,6 +82,8 @@ func (s Sender) qualifyRole(role string) string {
 	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
 	}
+	// sameTier maps the tier word of a role (province, city, county and their equivalents) to the characters in which
+	// the name of a site of that tier may end.
 	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range sameTier {
 		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(s.Site, endings) != s.Site {
@@ -106,6 +108,8 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 		printed.Masthead = "网络安全" + doc.Form.ZH
 		printed.Title = doc.Case.Title
 	}
+	// The built-in placeholders are the addressees, date, author, phone, issuing office and number. The loop below adds
+	// the signer (签发人).
 	values := map[string]string{
 		"收件":   addressees(doc),
 		"日期":   printed.Date,
@@ -145,6 +149,7 @@ func fillLine(line string, values map[string]string) (parts []string) {
 		text := placeholder.ReplaceAllStringFunc(part, func(name string) string {
 			return values[strings.Trim(name, "{}")]
 		})
+		// A part is an empty label if all its placeholders were empty and only text ending in a colon remains.
 		if emptyLabel := text != part && text == placeholder.ReplaceAllString(part, "") &&
 			strings.HasSuffix(text, "："); text != "" && !emptyLabel {
 			parts = append(parts, text)
@@ -166,7 +171,8 @@ func addressees(doc *cases.Document) string {
 	return strings.Join(names, "、")
 }
 
-// describeApproval returns the person who performed an approval step, and the line that describes the signature.
+// describeApproval returns the person who performed an approval step, and the line that describes the signature. The
+// Chinese texts mean "to be signed" (待签), "signature still owed" (待补签) and "signature invalid" (签名无效).
 func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
 	if step.At.IsZero() {
 		return "待签", "待签"
