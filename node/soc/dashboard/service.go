@@ -135,13 +135,13 @@ func (s *Service) count(a *api.Alert, w window) {
 		byVictim:   a.Victim,
 	} {
 		v := value{a.Origin, text}
-		known := m.values[aspect]
+		counts := m.values[aspect]
 		switch {
 		case text == "":
-		case len(text) > valueBytesMax, known[v] == 0 && len(known) == valuesMax:
+		case len(text) > valueBytesMax, counts[v] == 0 && len(counts) == valuesMax:
 			m.overflowed = true
 		default:
-			known[v]++
+			counts[v]++
 		}
 	}
 }
