@@ -19,8 +19,8 @@ const (
 	maxClockAhead = 10 * time.Minute
 )
 
-// Source passes up to about limit alerts to take that it has not passed before and that are not older than since.
-// complete reports that no more remain.
+// Source calls take for alerts that it has not delivered before and that are not older than since, and stops after
+// about limit alerts. complete reports that no more remain.
 type Source func(ctx context.Context, since time.Time, limit int, take func(*api.Alert)) (complete bool, err error)
 
 // Service holds the counts.
@@ -75,7 +75,7 @@ func (s *Service) Situation(
 	return out, nil
 }
 
-// window holds the starts of the three spans that end now.
+// window holds the current time and the starts of the last hour, the last 24 hours and the last historyDays days.
 type window struct{ now, hour, day, month time.Time }
 
 func windowAt(now time.Time) window {
@@ -113,6 +113,7 @@ func (s *Service) count(a *api.Alert, w window) {
 		}
 		s.hours[a.Origin] = map[int64]api.Levels{}
 	}
+	// one counts this single alert at its level, which is clamped to the valid range.
 	var one api.Levels
 	one[min(max(a.Level, 1), len(one))-1] = 1
 	hours := s.hours[a.Origin]
