@@ -17,8 +17,9 @@ import (
 // ownAlertParams can only narrow the list. The caller's account determines whose alerts it holds.
 type ownAlertParams struct {
 	Search string `query:"q" maxLength:"200" doc:"words of the message, addresses or networks, which must all match"`
-	After  string `query:"after" maxLength:"64" doc:"the next of the page before"`
-	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
+	// After is the cursor that the previous page returned.
+	After string `query:"after" maxLength:"64" doc:"the next of the page before"`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
 // ownAlerts returns a page of the caller's own alerts, within the limits of a search.
@@ -48,6 +49,8 @@ func (m *Module) ownAlertRoutes(s *api.Router) {
 	}, m.ownAlerts)
 }
 
+// glimpse returns a brief overview of the tree: its sites, alert totals, the median delivery latency and the newest
+// policy. It is empty unless the session was started from a link and the account has the right to view.
 func glimpse(
 	ctx context.Context,
 	s *api.Router,
