@@ -74,8 +74,8 @@ type format struct {
 	want        string // the expected form, for error messages
 	// cleans a table cell before parsing; nil means normalizeText
 	normalize func(cell string) string
-	parse     func(k *references, text string) string           // returns the stored form, or "" for invalid text
-	display   func(k *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
+	parse     func(refs *references, text string) string           // returns the stored form, or "" for invalid text
+	display   func(refs *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
 // references holds everything that entries may refer to: other entries, plan roles and accounts.
@@ -101,7 +101,7 @@ func (c column) values() []string {
 }
 
 // set validates texts and stores their parsed values in the field.
-func (c column) set(k *references, texts []string) *Fault {
+func (c column) set(refs *references, texts []string) *Fault {
 	var values []string
 	for _, text := range texts {
 		value := strings.TrimSpace(text)
@@ -116,7 +116,7 @@ func (c column) set(k *references, texts []string) *Fault {
 			return faultf(c.name, text, "malformed", "%q is not one line of text", text)
 		}
 		if c.parse != nil {
-			value = c.parse(k, value)
+			value = c.parse(refs, value)
 		}
 		switch {
 		case value == "" && c.isReference:
@@ -142,14 +142,14 @@ func (c column) set(k *references, texts []string) *Fault {
 }
 
 // setFromCell normalizes a table cell, splits it if the field is a list, and calls set.
-func (c column) setFromCell(k *references, cell string) *Fault {
+func (c column) setFromCell(refs *references, cell string) *Fault {
 	normalize := c.normalize
 	parse := c.parse
 	stored := c.values()
 	if normalize == nil {
 		normalize = normalizeText
 	}
-	c.parse = func(k *references, text string) string {
+	c.parse = func(refs *references, text string) string {
 		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
 			return text
 		}
@@ -157,15 +157,15 @@ func (c column) setFromCell(k *references, cell string) *Fault {
 		if parse == nil || text == "" {
 			return text
 		}
-		return parse(k, text)
+		return parse(refs, text)
 	}
 	if _, list := c.field.(*[]string); list {
-		return c.set(k, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
+		return c.set(refs, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
 	if parse == nil && c.name != "name" || c.name == "phone" { // wrapped text; two lines of a name may be two entries
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
-	return c.set(k, []string{cell})
+	return c.set(refs, []string{cell})
 }
 
 // addEntry lets later rows refer to e.
@@ -186,11 +186,11 @@ func (r *references) addUnitName(u *Unit) {
 }
 
 // formatCell is the reverse of setFromCell.
-func (c column) formatCell(k *references, zh bool) string {
+func (c column) formatCell(refs *references, zh bool) string {
 	values := slices.Clone(c.values())
 	for i, v := range values {
 		if c.display != nil && v != "" {
-			values[i] = c.display(k, v, zh)
+			values[i] = c.display(refs, v, zh)
 		}
 	}
 	return strings.Join(values, "; ")
@@ -284,8 +284,8 @@ var (
 		isReference: true,
 		want:        "an account of this site",
 		normalize:   document.Fold,
-		parse: func(k *references, text string) string {
-			if slices.Contains(k.accounts, text) {
+		parse: func(refs *references, text string) string {
+			if slices.Contains(refs.accounts, text) {
 				return text
 			}
 			return ""
@@ -294,12 +294,12 @@ var (
 
 	roleName = format{
 		isReference: true, want: "a role of the plan",
-		parse: func(k *references, text string) string {
-			role, _ := k.plan.Role(text)
+		parse: func(refs *references, text string) string {
+			role, _ := refs.plan.Role(text)
 			return role.EN
 		},
-		display: func(k *references, value string, zh bool) string {
-			if role, ok := k.plan.Role(value); ok && zh {
+		display: func(refs *references, value string, zh bool) string {
+			if role, ok := refs.plan.Role(value); ok && zh {
 				return role.ZH
 			}
 			return value
@@ -308,25 +308,25 @@ var (
 
 	unitName = format{
 		isReference: true, want: "a unit of the directory",
-		parse: func(k *references, text string) string {
-			if u := k.Unit(text); u != nil {
+		parse: func(refs *references, text string) string {
+			if u := refs.Unit(text); u != nil {
 				return u.ID
 			}
-			return k.unitNames[matchName(text)]
+			return refs.unitNames[matchName(text)]
 		},
-		display: func(k *references, id string, _ bool) string { return k.UnitName(id) },
+		display: func(refs *references, id string, _ bool) string { return refs.UnitName(id) },
 	}
 
 	personName = format{
 		isReference: true, want: "one person of the directory (of namesakes, give the id)",
-		parse: func(k *references, text string) string {
-			if p := cmp.Or(k.Person(text), k.Person(document.FoldName(text))); p != nil {
+		parse: func(refs *references, text string) string {
+			if p := cmp.Or(refs.Person(text), refs.Person(document.FoldName(text))); p != nil {
 				return p.ID
 			}
 			return ""
 		},
-		display: func(k *references, id string, _ bool) string {
-			if p := k.Person(id); p != nil && k.Person(p.Name) == p {
+		display: func(refs *references, id string, _ bool) string {
+			if p := refs.Person(id); p != nil && refs.Person(p.Name) == p {
 				return p.Name
 			}
 			return id

@@ -9,9 +9,9 @@ func tableColumns(e Entry) []column {
 // Export returns the entries of this site, or of a site below, as a table that Import can read. The first row holds the
 // headings.
 func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
-	k, err := l.service.loadReferences()
+	refs, err := l.service.loadReferences()
 	if err == nil {
-		k.View, err = l.service.Below(site)
+		refs.View, err = l.service.Below(site)
 	}
 	if err != nil {
 		return nil, err
@@ -23,10 +23,10 @@ func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
 			rows[0][len(rows[0])-1] = c.zh
 		}
 	}
-	for _, e := range l.entriesOf(k.View) {
+	for _, e := range l.entriesOf(refs.View) {
 		var row []string
 		for _, c := range tableColumns(e) {
-			row = append(row, c.formatCell(k, zh))
+			row = append(row, c.formatCell(refs, zh))
 		}
 		rows = append(rows, row)
 	}

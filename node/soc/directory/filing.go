@@ -200,7 +200,7 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 			return err
 		}
 		c := &copyBatch{next: map[string]*entryCopy{}}
-		c.present, err = s.copies.All()
+		c.stored, err = s.copies.All()
 		if err != nil {
 			return err
 		}
@@ -234,8 +234,8 @@ func (s *Service) Refused() uint64 { return s.refused.Load() }
 
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
-	present, next map[string]*entryCopy // a nil value in next is a removal
-	counts        map[identity.Site]int
+	stored, next map[string]*entryCopy // a nil value in next is a removal
+	counts       map[identity.Site]int
 }
 
 func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
@@ -246,7 +246,7 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 		return err
 	case f.End:
 		all := maps.Clone(c.next)
-		for id, e := range c.present {
+		for id, e := range c.stored {
 			if _, newer := all[id]; !newer && e.Site == origin {
 				all[id] = e
 			}
@@ -258,8 +258,8 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 		}
 	case f.Removed != "":
 		c.next[id] = nil
-	case c.present[id] != nil:
-		c.next[id] = &entryCopy{Head: c.present[id].Head, Site: origin, Filing: f}
+	case c.stored[id] != nil:
+		c.next[id] = &entryCopy{Head: c.stored[id].Head, Site: origin, Filing: f}
 	case c.reserveSlot(origin):
 		c.next[id] = &entryCopy{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
 	default:
@@ -274,19 +274,19 @@ func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 	county := func(s identity.Site) identity.Site { return s[:min(len(s), len("440106"))] }
 	if c.counts == nil {
 		c.counts = map[identity.Site]int{}
-		for _, e := range c.present {
+		for _, e := range c.stored {
 			c.counts[county(e.Site)]++
 		}
 	}
 	c.counts[county(origin)]++
-	return c.counts[county(origin)] <= siteCopiesMax && len(c.present)+len(c.next) < copiesMax
+	return c.counts[county(origin)] <= siteCopiesMax && len(c.stored)+len(c.next) < copiesMax
 }
 
 func (c *copyBatch) changes(d *docstore.Collection[*entryCopy]) (list []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(c.next)) {
 		if e := c.next[id]; e != nil {
 			list = append(list, d.Put(e))
-		} else if old := c.present[id]; old != nil {
+		} else if old := c.stored[id]; old != nil {
 			list = append(list, d.Remove(old))
 		}
 	}

@@ -23,14 +23,14 @@ type RecoveryResult struct {
 // keeps entries that were changed locally since then, and the fields that filings omit. mask must be the one given to
 // File. It is idempotent.
 func (s *Service) RecoverFilings(
-	ctx context.Context, records [][]byte, restored time.Time, mask func(string) string,
+	ctx context.Context, records [][]byte, restoredAt time.Time, mask func(string) string,
 ) (out RecoveryResult, err error) {
 	units := map[string]*Unit{}
 	persons := map[string]*Person{}
 	assets := map[string]*Asset{}
 	for _, record := range records {
-		f, about, err := readFiling(record)
-		switch kind, id, _ := strings.Cut(about, "/"); {
+		f, entryKey, err := readFiling(record)
+		switch kind, id, _ := strings.Cut(entryKey, "/"); {
 		case err != nil:
 			out.Rejected++
 		case kind == "unit":
@@ -52,19 +52,19 @@ func (s *Service) RecoverFilings(
 		}
 	}
 	err = errors.Join(
-		s.Units.recoverEntries(ctx, units, restored, &out, func(e, old *Unit) { e.Group = old.Group }),
-		s.Persons.recoverEntries(ctx, persons, restored, &out, func(e, old *Person) {
+		s.Units.recoverEntries(ctx, units, restoredAt, &out, func(e, old *Unit) { e.Group = old.Group }),
+		s.Persons.recoverEntries(ctx, persons, restoredAt, &out, func(e, old *Person) {
 			e.Account = old.Account
 			e.Logins = old.Logins
 		}),
-		s.Assets.recoverEntries(ctx, assets, restored, &out, func(e, old *Asset) {
+		s.Assets.recoverEntries(ctx, assets, restoredAt, &out, func(e, old *Asset) {
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
 				e.Owner = old.Owner
 			} else if strings.Contains(e.Owner, "*") {
 				out.Masked++
 			}
 		}),
-		s.Assets.replayRemovals(ctx, assets, restored, &out), s.Units.replayRemovals(ctx, units, restored, &out),
+		s.Assets.replayRemovals(ctx, assets, restoredAt, &out), s.Units.replayRemovals(ctx, units, restoredAt, &out),
 	)
 	return out, err
 }
@@ -73,7 +73,7 @@ func (s *Service) RecoverFilings(
 func (l *List[E, P]) recoverEntries(
 	ctx context.Context,
 	filed map[string]P,
-	restored time.Time,
+	restoredAt time.Time,
 	out *RecoveryResult,
 	complete func(e, old P),
 ) error {
@@ -90,7 +90,7 @@ func (l *List[E, P]) recoverEntries(
 			old = P(new(E))
 			old.Heading().ID = id
 		}
-		if e == nil || old.Heading().Changed.After(restored) {
+		if e == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
 		complete(e, old)
@@ -100,17 +100,17 @@ func (l *List[E, P]) recoverEntries(
 		}
 	}
 	for more := len(waiting) > 0; more; { // an entry may refer to one that comes later
-		k, err := l.service.loadReferences()
+		refs, err := l.service.loadReferences()
 		if err != nil {
 			return err
 		}
-		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(k.View)), func(e P) bool {
+		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), func(e P) bool {
 			next, named := filed[e.Heading().ID]
 			return named && next == nil // it is about to be removed
 		}))
 		var valid []P
 		waiting = slices.DeleteFunc(waiting, func(e P) bool {
-			if k.check(e, taken) != nil {
+			if refs.check(e, taken) != nil {
 				return false
 			}
 			taken.add(e)
@@ -130,11 +130,11 @@ func (l *List[E, P]) recoverEntries(
 }
 
 func (l *List[E, P]) replayRemovals(
-	ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult,
+	ctx context.Context, filed map[string]P, restoredAt time.Time, out *RecoveryResult,
 ) error {
 	present, err := l.collection.All()
 	for id, e := range filed {
-		if old := present[id]; err != nil || e != nil || old == nil || old.Heading().Changed.After(restored) {
+		if old := present[id]; err != nil || e != nil || old == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
 		if err = l.Remove(ctx, id); errors.Is(err, docstore.ErrInvalid) {

@@ -104,21 +104,21 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r, err := l.newImporter(u, rows, summary)
+	im, err := l.newImporter(u, rows, summary)
 	if err != nil {
 		return out, err
 	}
-	if len(r.rows) == 0 && len(rows) > 0 {
+	if len(im.rows) == 0 && len(rows) > 0 {
 		return emptyImportResult(summary,
 			"the table holds only the template's example: replace it with your own rows"), nil
 	} else if len(rows) == 0 && len(summary.Skipped) > 0 {
 		return emptyImportResult(summary, "no row was read: all were skipped"), nil
 	}
-	r.buildEntries()
-	changes := r.tally(&out)
-	if len(r.present)+out.Added > l.maxEntries {
+	im.buildEntries()
+	changes := im.tally(&out)
+	if len(im.present)+out.Added > l.maxEntries {
 		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
-			l.maxEntries, l.kind, len(r.present), out.Added)
+			l.maxEntries, l.kind, len(im.present), out.Added)
 	}
 	if u.Typed && len(changes) <= 1 {
 		if dryRun {
@@ -126,7 +126,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		}
 		return out, l.put(ctx, changes...)
 	}
-	batches, err := batchesOf(changes, r.present)
+	batches, err := batchesOf(changes, im.present)
 	if err != nil || dryRun || len(batches) == 0 {
 		return out, err
 	}
@@ -158,7 +158,7 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		switch old := im.present[row.id]; {
 		case old == nil:
 			out.Added++
-			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.k.Units) > 0 && !im.Typed {
+			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.refs.Units) > 0 && !im.Typed {
 				im.notes[noteNoUnit]++
 			}
 		case reflect.DeepEqual(old, row.entry):
@@ -189,8 +189,8 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 				Row:    row.Number,
 				Name:   nameOf(old),
 				Column: c.name,
-				From:   before[i].formatCell(im.k, false),
-				To:     c.formatCell(im.k, false),
+				From:   before[i].formatCell(im.refs, false),
+				To:     c.formatCell(im.refs, false),
 			})
 		}
 	}
@@ -200,7 +200,7 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 // importer holds the state of one import.
 type importer[E any, P Pointer[E]] struct {
 	Upload
-	k       *references
+	refs    *references
 	present map[string]P
 	summary *table.Summary
 	rows    []*row[P]
@@ -223,20 +223,20 @@ type row[P Entry] struct {
 	fault     *Fault
 }
 
-func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (r *importer[E, P], err error) {
+func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (im *importer[E, P], err error) {
 	u.Overwrite = u.Overwrite || u.Typed
 	u.ClearEmpty = u.ClearEmpty || u.Typed
-	r = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
-	r.k, err = l.service.loadReferences()
+	im = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
+	im.refs, err = l.service.loadReferences()
 	if err != nil {
 		return nil, err
 	}
-	r.present, err = l.collection.All()
+	im.present, err = l.collection.All()
 	if err != nil {
 		return nil, err
 	}
-	r.addRows(rows, l.fields())
-	return r, nil
+	im.addRows(rows, l.fields())
+	return im, nil
 }
 
 // fill copies a row's values into e, and returns the first fault.
@@ -249,9 +249,9 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 			*unitRef(e) = row.sheetUnit
 		case !has:
 		case !empty:
-			first = cmp.Or(first, c.setFromCell(im.k, cell))
+			first = cmp.Or(first, c.setFromCell(im.refs, cell))
 		case im.ClearEmpty:
-			first = cmp.Or(first, c.setFromCell(im.k, ""))
+			first = cmp.Or(first, c.setFromCell(im.refs, ""))
 		case c.isFilled():
 			row.keptCells++
 		}
@@ -275,15 +275,15 @@ func (im *importer[E, P]) buildEntries() {
 			f = im.conflict(row, old)
 		}
 		if f == nil {
-			f = im.k.check(e, taken)
+			f = im.refs.check(e, taken)
 		}
 		if key := e.keys()[0]; f == nil || f.Code == "twice" {
-			if before := rowOf[taken[key]]; before != nil {
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), before)
-			} else if before := rowOf[row.id]; before != nil && row.byID {
-				f = im.duplicateFault("id", row.id, before)
-			} else if before != nil {
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), before)
+			if earlierRow := rowOf[taken[key]]; earlierRow != nil {
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
+			} else if earlierRow := rowOf[row.id]; earlierRow != nil && row.byID {
+				f = im.duplicateFault("id", row.id, earlierRow)
+			} else if earlierRow != nil {
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
 			}
 		}
 		row.fault = f
@@ -296,7 +296,7 @@ func (im *importer[E, P]) buildEntries() {
 		}
 		rowOf[row.id] = row
 		taken.add(e)
-		im.k.addEntry(e)
+		im.refs.addEntry(e)
 	}
 	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
 		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil &&
@@ -305,7 +305,7 @@ func (im *importer[E, P]) buildEntries() {
 			*other = ""
 			if im.present[row.id] != nil {
 				*other = *peerRef(im.present[row.id])
-				if im.k.check(row.entry, taken) != nil {
+				if im.refs.check(row.entry, taken) != nil {
 					*other = ""
 				}
 			}
@@ -313,15 +313,15 @@ func (im *importer[E, P]) buildEntries() {
 	}
 }
 
-func (im *importer[E, P]) duplicateFault(column, value string, before *row[P]) *Fault {
-	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(before.Sheet, before.Number))
+func (im *importer[E, P]) duplicateFault(column, value string, earlierRow *row[P]) *Fault {
+	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(earlierRow.Sheet, earlierRow.Number))
 }
 
 // displayValue returns the named column of an entry in its human-readable form.
 func (im *importer[E, P]) displayValue(e P, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
-			return c.formatCell(im.k, false)
+			return c.formatCell(im.refs, false)
 		}
 	}
 	return ""

@@ -49,12 +49,12 @@ func (v *View) index() *View {
 	delete(v.accounts, "")
 	delete(v.staff, "")
 	v.held = v.heldRoles()
-	at := make(map[*Asset]netip.Addr, len(v.Assets))
+	addrOf := make(map[*Asset]netip.Addr, len(v.Assets))
 	for _, a := range v.Assets {
-		at[a], _ = netip.ParseAddr(a.IP) // validated when it was stored
-		v.assets[at[a]] = a
+		addrOf[a], _ = netip.ParseAddr(a.IP) // validated when it was stored
+		v.assets[addrOf[a]] = a
 	}
-	slices.SortFunc(v.Assets, func(a, b *Asset) int { return at[a].Compare(at[b]) })
+	slices.SortFunc(v.Assets, func(a, b *Asset) int { return addrOf[a].Compare(addrOf[b]) })
 	v.ownership = v.Ownership(nil)
 	return v
 }

@@ -51,7 +51,7 @@ func (im *importer[E, P]) match() {
 		if im.present[row.id] != nil {
 			*e = *im.present[row.id]
 		}
-		im.k.addEntry(P(new(*e)))
+		im.refs.addEntry(P(new(*e)))
 	}
 }
 
@@ -107,11 +107,11 @@ func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 		return nil
 	}
 	advice := "if both exist, give them different names"
-	switch _, asset := Entry(old).(*Asset); {
+	switch _, isAsset := Entry(old).(*Asset); {
 	case row.byID:
 		advice = fmt.Sprintf(
 			"its 编号 (id) %s names that entry, so leave the column out if it is the table's own numbering", row.id)
-	case asset:
+	case isAsset:
 		advice = "an address belongs to one asset of a site"
 	case column == "phone":
 		advice = "give the unit, to tell namesakes apart"
@@ -134,34 +134,34 @@ func unitConflict(old, e *Unit, byID bool) (column string) {
 // personConflict returns the column that shows e to be a different person from old, or "". identified means that the
 // row identifies the person by more than a name.
 func personConflict(old, e *Person, identified bool) (column string) {
-	switch phone := isReplaced(old.Phone, e.Phone); {
+	switch phoneChanged := isReplaced(old.Phone, e.Phone); {
 	case isReplaced(old.Name, e.Name):
 		return "name"
-	case isReplaced(old.Unit, e.Unit) && (phone || !generatedIDPattern.MatchString(e.ID)):
+	case isReplaced(old.Unit, e.Unit) && (phoneChanged || !generatedIDPattern.MatchString(e.ID)):
 		return "unit"
-	case phone && !identified:
+	case phoneChanged && !identified:
 		return "phone"
 	}
 	return ""
 }
 
 func assetConflict(old, e *Asset, byID bool) (column string) {
-	name, ip, unit := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
-	system := isReplaced(old.System, e.System)
-	place := isReplaced(old.Place, e.Place)
-	owner := isReplaced(old.Owner, e.Owner)
-	switch more := unit || system || place || owner || isReplaced(old.Type, e.Type); {
-	case name && ip:
+	nameChanged, ipChanged, unitChanged := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
+	systemChanged := isReplaced(old.System, e.System)
+	placeChanged := isReplaced(old.Place, e.Place)
+	ownerChanged := isReplaced(old.Owner, e.Owner)
+	switch detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged || isReplaced(old.Type, e.Type); {
+	case nameChanged && ipChanged:
 		return "name"
 	case byID && generatedIDPattern.MatchString(e.ID):
 		return ""
-	case unit && (!byID || name || ip):
+	case unitChanged && (!byID || nameChanged || ipChanged):
 		return "unit"
-	case name && more:
+	case nameChanged && detailChanged:
 		return "name"
-	case ip && more:
+	case ipChanged && detailChanged:
 		return "ip"
-	case system && place && owner: // every office has a 服务器 at 192.168.1.10
+	case systemChanged && placeChanged && ownerChanged: // every office has a 服务器 at 192.168.1.10
 		return "system"
 	}
 	return ""
@@ -173,7 +173,7 @@ func (im *importer[E, P]) describe(e P) string {
 	for _, c := range e.columns() {
 		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) &&
 			c.isFilled() {
-			traits = append(traits, c.formatCell(im.k, false))
+			traits = append(traits, c.formatCell(im.refs, false))
 		}
 	}
 	if traits == nil {

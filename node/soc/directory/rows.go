@@ -94,15 +94,15 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 		return
 	}
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
-		field, more := spare[document.Heading(heading)], document.Fold(in.Cells[i])
+		field, extra := spare[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
 		switch {
-		case !has || more == "" || slices.Contains(placeholders, more):
+		case !has || extra == "" || slices.Contains(placeholders, extra):
 		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) &&
-			normalizePhone(more) != "":
-			cells[field] = more
+			normalizePhone(extra) != "":
+			cells[field] = extra
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
-			cells[field] = cell + "/" + strings.TrimPrefix(more, "/")
+			cells[field] = cell + "/" + strings.TrimPrefix(extra, "/")
 		}
 	}
 }
@@ -209,7 +209,7 @@ var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
 
 // hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
 // office starts at 1.
-func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
+func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	for _, field := range im.Columns {
 		if field == "id" {
 			return false
@@ -221,7 +221,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 		return false
 	}
 	key := P(new(E)).keys()[0].column
-	values := 0
+	realIDs := 0
 	numbers := map[string]bool{}
 	for _, row := range im.rows {
 		id := document.Fold(row.cells["id"])
@@ -229,17 +229,17 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 			continue
 		}
 		// only the ID can match the row, or the table is an export
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && im.present[id] != nil {
+		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fieldCount && im.present[id] != nil {
 			return false
 		}
 		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {
 			numbers[id] = true
 		} else {
-			values++
+			realIDs++
 		}
 	}
 	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
-	return len(numbers) > values && !slices.ContainsFunc(im.rows, refers)
+	return len(numbers) > realIDs && !slices.ContainsFunc(im.rows, refers)
 }
 
 func (im *importer[E, P]) dropRowNumbers() {

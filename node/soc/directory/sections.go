@@ -44,30 +44,30 @@ func (im *importer[E, P]) applySections() {
 	hasUnits := unitRef(P(new(E))) != nil
 	var rows []*row[P]
 	sheet := ""
-	ofSheet := ""
+	sheetUnit := ""
 	unit := ""
-	sectioned := false
+	inSections := false
 	for i, row := range im.rows {
 		if i == 0 || row.Sheet != sheet {
-			sheet, ofSheet, sectioned = row.Sheet, im.unitOfSheet(row.Sheet), false
-			unit = ofSheet
+			sheet, sheetUnit, inSections = row.Sheet, im.unitOfSheet(row.Sheet), false
+			unit = sheetUnit
 		}
 		text := matchName(row.loneText)
 		bare := sectionMark.ReplaceAllString(text, "")
-		named := ""
+		namedUnit := ""
 		if hasUnits {
-			named = cmp.Or(im.k.unitNames[text], im.k.unitNames[strings.Trim(bare, "0123456789.、: ")])
+			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(bare, "0123456789.、: ")])
 		}
-		_, person := Entry(P(new(E))).(*Person)
+		_, isPerson := Entry(P(new(E))).(*Person)
 		switch {
 		case text == "" || row.fault != nil:
-		case named != "" || bare != text:
-			unit = cmp.Or(named, ofSheet)
-			sectioned = true
+		case namedUnit != "" || bare != text:
+			unit = cmp.Or(namedUnit, sheetUnit)
+			inSections = true
 			im.skipHeading(row)
 			continue
-		case hasUnits && sectioned || person && unitLike.MatchString(text):
-			unit = ofSheet
+		case hasUnits && inSections || isPerson && unitLike.MatchString(text):
+			unit = sheetUnit
 			row.fault = faultf("", row.loneText,
 				"unknown",
 				"%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell",
@@ -99,14 +99,14 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
 func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	name := matchName(sheet) // not by ID: a sheet called 1 does not name a unit
-	if id := cmp.Or(im.k.unitNames[name],
-		im.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
+	if id := cmp.Or(im.refs.unitNames[name],
+		im.refs.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
 		return id
 	}
 	for _, skip := range im.summary.Skipped {
 		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
 			if m := titleUnit.FindStringSubmatch(document.Fold(skip.Text)); m != nil {
-				return im.k.unitNames[matchName(m[1])]
+				return im.refs.unitNames[matchName(m[1])]
 			}
 		}
 	}

@@ -58,15 +58,15 @@ type Service struct {
 
 // New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
-	b := &Service{
+	svc := &Service{
 		cfg:       cfg,
 		copies:    docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax),
 		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2),
 	}
-	b.Units = newList(b, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
-	b.Persons = newList(b, "person", personsMax, func(v *View) []*Person { return v.Persons })
-	b.Assets = newList(b, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
-	return b
+	svc.Units = newList(svc, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
+	svc.Persons = newList(svc, "person", personsMax, func(v *View) []*Person { return v.Persons })
+	svc.Assets = newList(svc, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
+	return svc
 }
 
 // AssetCount returns the number of assets that this site has registered.
@@ -99,17 +99,17 @@ func (s *Service) loadReferences() (*references, error) {
 	if err != nil {
 		return nil, err
 	}
-	k := &references{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
+	refs := &references{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
 	for _, u := range v.Units {
-		k.addUnitName(u)
+		refs.addUnitName(u)
 	}
-	k.units = maps.Clone(v.units)
-	k.persons = maps.Clone(v.persons)
-	k.plan, err = s.cfg.Plan()
+	refs.units = maps.Clone(v.units)
+	refs.persons = maps.Clone(v.persons)
+	refs.plan, err = s.cfg.Plan()
 	if err == nil {
-		k.accounts, err = s.cfg.Accounts()
+		refs.accounts, err = s.cfg.Accounts()
 	}
-	return k, err
+	return refs, err
 }
 
 // Pointer constrains a type to be a pointer to E that implements Entry.
@@ -136,14 +136,14 @@ type (
 	Assets  = List[Asset, *Asset]
 )
 
-func newList[E any, P Pointer[E]](b *Service, kind string, maxEntries int, entriesOf func(*View) []P) *List[E, P] {
+func newList[E any, P Pointer[E]](svc *Service, kind string, maxEntries int, entriesOf func(*View) []P) *List[E, P] {
 	return &List[E, P]{
-		service:    b,
+		service:    svc,
 		kind:       kind,
 		maxEntries: maxEntries,
 		entriesOf:  entriesOf,
-		collection: docstore.Open[P](b.cfg.Docs, kind+"s", maxEntries),
-		undo:       docstore.Open[*undoPart](b.cfg.Docs, kind+" imports", undoPartsMax),
+		collection: docstore.Open[P](svc.cfg.Docs, kind+"s", maxEntries),
+		undo:       docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
 	}
 }
 
@@ -151,11 +151,11 @@ func newList[E any, P Pointer[E]](b *Service, kind string, maxEntries int, entri
 type keyIndex map[key]string
 
 func newKeyIndex[P Entry](list []P) keyIndex {
-	o := keyIndex{}
+	index := keyIndex{}
 	for _, e := range list {
-		o.add(e)
+		index.add(e)
 	}
-	return o
+	return index
 }
 
 func (i keyIndex) add(e Entry) {
@@ -221,7 +221,7 @@ func checkMissing(e Entry) *Fault {
 func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	k, err := l.service.loadReferences()
+	refs, err := l.service.loadReferences()
 	if err != nil {
 		return nil, err
 	}
@@ -231,7 +231,7 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
 		p.Name = document.FoldName(p.Name)
 	}
-	if f := k.check(e, newKeyIndex(l.entriesOf(k.View))); f != nil {
+	if f := refs.check(e, newKeyIndex(l.entriesOf(refs.View))); f != nil {
 		return nil, f
 	}
 	if err := l.put(ctx, e); err != nil {
@@ -277,13 +277,13 @@ func (l *List[E, P]) Remove(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	if n := v.references(e); n > 0 {
+	if n := v.countReferences(e); n > 0 {
 		return fmt.Errorf("%w: %d other entries name this %s: change them first", docstore.ErrInvalid, n, l.kind)
 	}
 	return l.service.cfg.Docs.Commit(ctx, l.kind+" "+id, "removed", l.collection.Remove(e))
 }
 
-func (v *View) references(e Entry) int {
+func (v *View) countReferences(e Entry) int {
 	switch e := e.(type) {
 	case *Unit:
 		return len(v.staff[e.ID]) + len(filterSlice(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) +

@@ -110,7 +110,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 	if err != nil {
 		return err
 	}
-	var forget []docstore.Change
+	var evictions []docstore.Change
 	order := uint64(1)
 	bytes := 0
 	total := 0
@@ -125,7 +125,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 			bytes += p.bytes()
 		}
 		if i+1 >= undoImportsMax || bytes > undoBytesMax {
-			forget = append(forget, l.removeUndoParts(parts)...)
+			evictions = append(evictions, l.removeUndoParts(parts)...)
 		}
 	}
 	for i, b := range batches {
@@ -134,7 +134,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		b.part.Order = order
 		object, action, changes := l.putChanges(b.entries)
 		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id,
-			slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
+			slices.Concat(changes, evictions, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
 			if done == 0 {
 				return err
 			}
@@ -142,7 +142,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 				id, err)
 		}
 		done = done + len(b.entries)
-		forget = nil
+		evictions = nil
 	}
 	return nil
 }
@@ -196,12 +196,12 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	}
 	for refused := -1; refused != u.out.Refused; { // a kept entry may conflict with another
 		refused = u.out.Refused
-		k, err := l.service.loadReferences()
+		refs, err := l.service.loadReferences()
 		if err != nil {
 			return u.out, err
 		}
-		u.keepConflicting(k)
-		u.keepReferenced(k.View)
+		u.keepConflicting(refs)
+		u.keepReferenced(refs.View)
 	}
 	var changes []docstore.Change
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
@@ -244,7 +244,7 @@ func (u *undoState[E, P]) refuse(e P, code, text string) {
 func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
 		for _, entry := range part.Entries {
-			now := u.present[entry.ID]
+			current := u.present[entry.ID]
 			before := P(new(E))
 			if entry.Before != nil {
 				if err := json.Unmarshal(entry.Before, before); err != nil {
@@ -252,23 +252,23 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 				}
 			}
 			before.Heading().ID = entry.ID
-			if now == nil {
+			if current == nil {
 				if entry.Before != nil {
 					u.refuse(before, "removed", "it has been removed since")
 				}
 				continue
 			}
-			stored, err := encodeContent(now)
+			stored, err := encodeContent(current)
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
 			case string(stored) == string(entry.Before): // restored by an earlier attempt
 			case fingerprint(stored) != entry.After:
-				u.refuse(now, "changed", "it has been changed since")
+				u.refuse(current, "changed", "it has been changed since")
 			case entry.Before == nil:
 				u.remove[entry.ID] = true
 			default:
-				*before.Heading() = *now.Heading()
+				*before.Heading() = *current.Heading()
 				u.restore[entry.ID] = before
 			}
 		}
@@ -278,17 +278,17 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 
 // keepConflicting leaves an entry unchanged if its earlier content has another entry's address or name, or refers to a
 // deleted entry.
-func (u *undoState[E, P]) keepConflicting(k *references) {
+func (u *undoState[E, P]) keepConflicting(refs *references) {
 	taken := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
-			k.addEntry(before)
+			refs.addEntry(before)
 		} else if !u.remove[id] {
 			taken.add(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
-		if f := k.check(P(new(*u.restore[id])), taken); f != nil {
+		if f := refs.check(P(new(*u.restore[id])), taken); f != nil {
 			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
 			taken.add(u.present[id])
 		}
