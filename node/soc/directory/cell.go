@@ -22,6 +22,8 @@ var placeholders = []string{
 
 // isPlaceholder reports whether a cell holds only a placeholder.
 func (c column) isPlaceholder(cell string) bool {
+	// The text counts as a real value in an empty required column other than the name, as "no" in the cii (critical
+	// infrastructure) column, and if it is already stored.
 	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no ||
 		slices.Contains(c.values(), cell) {
 		return false
@@ -110,9 +112,11 @@ func normalizeNetwork(text string) string {
 	if text[at] == '-' || text[at] == '~' {
 		from := binary.BigEndian.Uint32(first.AsSlice())
 		to := binary.BigEndian.Uint32(mask)
+		// Widen a range of hosts, such as .1 to .254, to the whole network.
 		if from&0xff <= 1 && to&0xff >= 254 {
 			from, to = from&^0xff, to|0xff
 		}
+		// The bits in which the two ends differ are the host bits, which must be zero in the first address.
 		if from&(from^to) != 0 {
 			return text
 		}
@@ -140,6 +144,7 @@ func normalizePhone(text string) string {
 	text = trailingRemark.ReplaceAllString(strings.Replace(normalizeCode(text), "(+86)", "+86", 1), "")
 	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
 	text = phonePattern.FindString(strings.ReplaceAll(text, " ", ""))
+	// Accept the text as a whole, or as a number followed by a hyphen and an extension of up to six digits.
 	at := strings.LastIndexByte(text, '-')
 	if dialableNumber.MatchString(strings.ReplaceAll(text, "-", "")) ||
 		at >= 7 && len(text)-at-1 <= 6 && dialableNumber.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
@@ -169,6 +174,7 @@ var synonyms = func() map[string]string {
 			all[word] = value
 		}
 	}
+	// Levels 1 to 5 map to an importance, in Arabic or Chinese numerals.
 	for i, value := range []string{General, General, Important, EspeciallyImportant, EspeciallyImportant} {
 		for _, n := range []string{fmt.Sprint(i + 1), string([]rune("一二三四五")[i])} {
 			for _, form := range []string{"%s级", "第%s级", "等保%s级", "等保第%s级", "level%s"} {

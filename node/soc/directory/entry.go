@@ -20,18 +20,21 @@ type Unit struct {
 // Person is a contact, with or without an account.
 type Person struct {
 	docstore.Head
-	Name     string    `json:"name"`
-	Unit     string    `json:"unit,omitempty"`
-	Title    string    `json:"title,omitempty"`
-	Phone    string    `json:"phone,omitempty"`
-	Mail     string    `json:"mail,omitempty"`
-	Language string    `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
-	Account  string    `json:"account,omitempty" doc:"the name with which the person logs in"`
-	Logins   []string  `json:"logins,omitempty" doc:"in business systems, each as system:account"`
-	Roles    []string  `json:"roles,omitempty" doc:"of the plan, held in person"`
-	Filed    string    `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
-	Deputy   string    `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
-	Back     time.Time `json:"back,omitzero" doc:"away until then"`
+	Name     string   `json:"name"`
+	Unit     string   `json:"unit,omitempty"`
+	Title    string   `json:"title,omitempty"`
+	Phone    string   `json:"phone,omitempty"`
+	Mail     string   `json:"mail,omitempty"`
+	Language string   `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
+	Account  string   `json:"account,omitempty" doc:"the name with which the person logs in"`
+	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
+	Roles    []string `json:"roles,omitempty" doc:"of the plan, held in person"`
+	// Filed is the role in which the person is reported to the sites above. A person without one is not reported.
+	Filed string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
+	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
+	Deputy string `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
+	// Back is the time at which an absent person returns.
+	Back time.Time `json:"back,omitzero" doc:"away until then"`
 }
 
 // Values of Person.Filed: the role in which a person is registered with the sites above.
@@ -143,6 +146,7 @@ func (a *Asset) columns() []column {
 	}
 }
 
+// nameOf returns an entry's name, which is always its first column.
 func nameOf(e Entry) string { return e.columns()[0].values()[0] }
 
 // peerRef returns the field in which an entry refers to another of its own kind, or nil for an asset.

@@ -51,6 +51,7 @@ type entryCopy struct {
 // bookmark records how far the site has filed its own changes, or has read the filings from below.
 type bookmark struct {
 	docstore.Head
+	// Changes holds the last filed change number of the units, persons and assets.
 	Changes  [3]uint64 `json:"changes"`
 	Parent   string    `json:"parent,omitempty"`
 	Round    string    `json:"round,omitempty"`
@@ -132,6 +133,7 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 			e.Account, e.Logins = "", nil
 			if e.Filed != "" {
 				list = append(list, filing{Person: e})
+				// An earlier version may have been filed, so the sites above must remove it.
 			} else if e.Version > 1 {
 				list = append(list, filing{Removed: kind + "/" + e.ID})
 			}
@@ -234,7 +236,7 @@ func (s *Service) Refused() uint64 { return s.refused.Load() }
 
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
-	stored, next map[string]*entryCopy // a nil value in next is a removal
+	stored, next map[string]*entryCopy // stored holds the committed copies and next the changes; a nil value in next is a removal
 	counts       map[identity.Site]int
 }
 
@@ -245,6 +247,7 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 	case err != nil:
 		return err
 	case f.End:
+		// The round is complete, so remove the origin's entries that it did not include.
 		all := maps.Clone(c.next)
 		for id, e := range c.stored {
 			if _, newer := all[id]; !newer && e.Site == origin {

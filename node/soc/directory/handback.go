@@ -19,9 +19,9 @@ type RecoveryResult struct {
 	Rejected int // entries that are no longer valid or conflict with others
 }
 
-// RecoverFilings applies this site's own filings, oldest first, which were lost in a restore at the time restored. It
-// keeps entries that were changed locally since then, and the fields that filings omit. mask must be the one given to
-// File. It is idempotent.
+// RecoverFilings applies this site's own filings (directory changes reported to the parent), oldest first, which were
+// lost in a restore at restoredAt. It keeps entries that were changed locally since then, and the fields that filings
+// omit. mask must be the one given to File. It is idempotent.
 func (s *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restoredAt time.Time, mask func(string) string,
 ) (out RecoveryResult, err error) {
@@ -129,6 +129,8 @@ func (l *List[E, P]) recoverEntries(
 	return nil
 }
 
+// replayRemovals removes the entries whose last filing is a removal (nil in filed), unless they have changed since the
+// restore.
 func (l *List[E, P]) replayRemovals(
 	ctx context.Context, filed map[string]P, restoredAt time.Time, out *RecoveryResult,
 ) error {

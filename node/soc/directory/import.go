@@ -247,6 +247,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 		switch empty := cell == "" || !im.Typed && c.isPlaceholder(cell); {
 		case c.name == "unit" && row.sheetUnit != "":
 			*unitRef(e) = row.sheetUnit
+		// The table has no such column, so the stored value stays.
 		case !has:
 		case !empty:
 			first = cmp.Or(first, c.setFromCell(im.refs, cell))
@@ -277,6 +278,7 @@ func (im *importer[E, P]) buildEntries() {
 		if f == nil {
 			f = im.refs.check(e, taken)
 		}
+		// Report a row that repeats an earlier row of this table, by its first key or by its ID.
 		if key := e.keys()[0]; f == nil || f.Code == "twice" {
 			if earlierRow := rowOf[taken[key]]; earlierRow != nil {
 				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)

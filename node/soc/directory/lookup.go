@@ -88,6 +88,7 @@ func (v *View) indexEntry(e Entry) {
 		}
 		v.units[e.ID] = e
 	case *Person:
+		// A name that two persons share maps to nil.
 		if other, taken := v.persons[e.Name]; !taken || other != nil && other.ID == e.ID {
 			v.persons[e.Name] = e
 		} else if other != nil && other.ID != e.Name {
@@ -203,7 +204,9 @@ type Holding struct {
 	Tier    string   `json:"tier"`
 	Ours    bool     `json:"ours,omitempty" doc:"this site has to fill it"`
 	Persons []string `json:"persons" doc:"in person, or by their unit"`
-	Lack    string   `json:"lack,omitempty" enum:"nobody,deputy" doc:"of a role of ours: nobody holds it, or one person without a deputy"`
+	// Lack is set only for a role that this site must fill. It is "nobody" if the role is vacant, and "deputy" if its
+	// only holder has no deputy.
+	Lack string `json:"lack,omitempty" enum:"nobody,deputy" doc:"of a role of ours: nobody holds it, or one person without a deputy"`
 }
 
 // Holdings lists all roles of a plan. The site must fill the roles of the given tiers.

@@ -26,6 +26,8 @@ func (im *importer[E, P]) match() {
 			namesakes[matchName(p.Name)] = append(namesakes[matchName(p.Name)], p)
 		}
 	}
+	// The first pass matches rows by ID, exact key or similar key. The second matches the remaining persons by name
+	// alone, and gives new IDs to the rest.
 	claimed := map[string]bool{}
 	for _, row := range im.rows {
 		row.entry = P(new(E))
@@ -55,6 +57,7 @@ func (im *importer[E, P]) match() {
 	}
 }
 
+// similarKey returns an entry's identifying key in a form that ignores spelling.
 func similarKey(e Entry) string {
 	switch e := e.(type) {
 	case *Asset:
@@ -125,7 +128,7 @@ func unitConflict(old, e *Unit, byID bool) (column string) {
 	switch {
 	case isReplaced(old.Name, e.Name):
 		return "name"
-	case !byID && isReplaced(old.Parent, e.Parent): // every bureau has a 办公室
+	case !byID && isReplaced(old.Parent, e.Parent): // every bureau has a 办公室 (general office)
 		return "parent"
 	}
 	return ""
@@ -145,6 +148,8 @@ func personConflict(old, e *Person, identified bool) (column string) {
 	return ""
 }
 
+// assetConflict returns the column that shows e to be a different asset from old, or "". byID means that the row gives
+// the asset's ID.
 func assetConflict(old, e *Asset, byID bool) (column string) {
 	nameChanged, ipChanged, unitChanged := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
 	systemChanged := isReplaced(old.System, e.System)
@@ -161,7 +166,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 		return "name"
 	case ipChanged && detailChanged:
 		return "ip"
-	case systemChanged && placeChanged && ownerChanged: // every office has a 服务器 at 192.168.1.10
+	case systemChanged && placeChanged && ownerChanged: // every office has a 服务器 (server) at 192.168.1.10
 		return "system"
 	}
 	return ""

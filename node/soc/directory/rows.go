@@ -41,6 +41,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 			}
 		}
 		mergeSpareColumns(row.cells, in, spare)
+		// A bare digit under a heading about classified protection (等保) is a protection level.
 		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" &&
 			strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
@@ -89,6 +90,7 @@ func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) 
 
 var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
 
+// mergeSpareColumns uses a second phone number if the first is empty, and appends a mask to a network that has none.
 func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]string) {
 	if len(spare) == 0 {
 		return
@@ -176,6 +178,7 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	}
 	var above *row[P]
 	for _, row := range rows {
+		// A row is the template's example if every cell equals its field's example value.
 		example := row.fault == nil
 		for _, f := range fields {
 			cell, has := row.cells[f.Name]
@@ -210,6 +213,7 @@ var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
 // hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
 // office starts at 1.
 func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
+	// The IDs are real if the user mapped the column to id, or if its heading is exactly "id".
 	for _, field := range im.Columns {
 		if field == "id" {
 			return false
@@ -238,6 +242,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 			realIDs++
 		}
 	}
+	// Numbers that other rows refer to are real IDs.
 	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
 	return len(numbers) > realIDs && !slices.ContainsFunc(im.rows, refers)
 }

@@ -61,11 +61,13 @@ func (im *importer[E, P]) applySections() {
 		_, isPerson := Entry(P(new(E))).(*Person)
 		switch {
 		case text == "" || row.fault != nil:
+		// The row names a unit, or has a section number or count, so it is a section heading.
 		case namedUnit != "" || bare != text:
 			unit = cmp.Or(namedUnit, sheetUnit)
 			inSections = true
 			im.skipHeading(row)
 			continue
+		// The row looks like a heading but names no known unit.
 		case hasUnits && inSections || isPerson && unitLike.MatchString(text):
 			unit = sheetUnit
 			row.fault = faultf("", row.loneText,

@@ -64,6 +64,7 @@ type batch[P Entry] struct {
 	bytes   int
 }
 
+// batchesOf splits an import into commits, each with the data needed to undo it.
 func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
 	total := 0
 	for _, e := range changes {
@@ -194,7 +195,7 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	if err := u.plan(history[at]); err != nil {
 		return u.out, err
 	}
-	for refused := -1; refused != u.out.Refused; { // a kept entry may conflict with another
+	for refused := -1; refused != u.out.Refused; { // repeat until no more entries are refused, because a kept entry may conflict with another
 		refused = u.out.Refused
 		refs, err := l.service.loadReferences()
 		if err != nil {
@@ -241,6 +242,7 @@ func (u *undoState[E, P]) refuse(e P, code, text string) {
 	}
 }
 
+// plan decides for each entry of an import whether to restore it, remove it, or leave it.
 func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
 		for _, entry := range part.Entries {
