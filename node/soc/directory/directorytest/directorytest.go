@@ -40,10 +40,10 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 			t.Fatal(done.Faults, err)
 		}
 	}
-	b := Empty(s, "440106")
-	mustImport(b.Units.Import(t.Context(),
+	svc := Empty(s, "440106")
+	mustImport(svc.Units.Import(t.Context(),
 		Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
-	mustImport(b.Persons.Import(t.Context(), Rows(
+	mustImport(svc.Persons.Import(t.Context(), Rows(
 		"id,name,unit,account,phone,mail,filed,deputy,roles,language",
 		"chen,陈志远,网信办,chen,10000000001,chen@example.cn,responder,郑凯",
 		"zheng,郑凯,网信办,zheng,10000000002,,,陈志远,,en",
@@ -51,5 +51,5 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 		"lin,林楚珊,教育局,lin,10000000004,,responder",
 		"zhou,周建民,教育局,,10000000005,,leader,,县委",
 	), false))
-	return b
+	return svc
 }
