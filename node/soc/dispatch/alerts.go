@@ -122,7 +122,7 @@ func (c alertClass) messages(
 	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
 ) (messages []notify.Message) {
 	remaining := rules.Cap
-	tries := maxAttemptsPerWindow
+	attemptsLeft := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
 	lastSummary := time.Time{}
 	for _, n := range sent {
@@ -135,13 +135,13 @@ func (c alertClass) messages(
 			if now.Sub(n.At) >= rateWindow {
 				continue
 			}
-			tries--
+			attemptsLeft--
 			if !n.Undelivered() {
 				remaining--
 			}
 		}
 	}
-	var fresh, known []*triage.Group // groups over the cap: due since the last summary, and due before it
+	var newlyDue, dueEarlier []*triage.Group // groups over the cap: due since the last summary, and due before it
 	for i := range slices.Backward(open) {
 		g := &open[i]
 		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
@@ -152,19 +152,19 @@ func (c alertClass) messages(
 		switch {
 		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
 		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
-		case len(messages) < min(remaining, tries):
+		case len(messages) < min(remaining, attemptsLeft):
 			messages = append(messages, c.groupMessage(g))
 		case due.After(lastSummary):
-			fresh = append(fresh, g)
+			newlyDue = append(newlyDue, g)
 		default:
-			known = append(known, g)
+			dueEarlier = append(dueEarlier, g)
 		}
 	}
 	pause := rateWindow
-	if c.level == critical && !c.below && len(fresh) > 0 {
+	if c.level == critical && !c.below && len(newlyDue) > 0 {
 		pause = criticalSummaryInterval
 	}
-	if more := append(fresh, known...); len(more) > 0 && now.Sub(lastSummary) >= pause {
+	if more := append(newlyDue, dueEarlier...); len(more) > 0 && now.Sub(lastSummary) >= pause {
 		messages = append(messages, c.summaryMessage(more, now))
 	}
 	return messages

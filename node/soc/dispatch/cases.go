@@ -175,7 +175,7 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 		group = u.Group
 	}
 	staff := v.Staff(unit)
-	accounts := svc.members()[group]
+	accounts := svc.accountsByGroup()[group]
 	for _, p := range staff[:min(len(staff), maxUnitRecipients)] {
 		list = append(list, notify.Address{Person: p.ID})
 	}

@@ -95,19 +95,19 @@ type Overview struct {
 }
 
 // DutyOverview returns the current watch, and the week that contains the given time.
-func (svc *Service) DutyOverview(within time.Time) (b Overview, err error) {
+func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
-	b.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
+	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
 	var errs [5]error
-	b.Now, errs[0] = svc.Duty.At(time.Now())
-	if b.Now != nil {
-		b.Next, errs[1] = svc.Duty.At(b.Now.End)
+	overview.Now, errs[0] = svc.Duty.At(time.Now())
+	if overview.Now != nil {
+		overview.Next, errs[1] = svc.Duty.At(overview.Now.End)
 	}
-	b.Watches, errs[2] = svc.Duty.Watches(b.Monday, b.Monday.AddDate(0, 0, 7))
-	b.Watches = slices.DeleteFunc(b.Watches, func(w duty.Watch) bool { return w.Start.Before(b.Monday) })
-	b.Roster, errs[3] = svc.Duty.Latest()
-	b.Notes, errs[4] = svc.Duty.Notes(b.Monday.AddDate(0, 0, -1), b.Monday.AddDate(0, 0, 7))
-	return b, errors.Join(errs[:]...)
+	overview.Watches, errs[2] = svc.Duty.Watches(overview.Monday, overview.Monday.AddDate(0, 0, 7))
+	overview.Watches = slices.DeleteFunc(overview.Watches, func(w duty.Watch) bool { return w.Start.Before(overview.Monday) })
+	overview.Roster, errs[3] = svc.Duty.Latest()
+	overview.Notes, errs[4] = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), overview.Monday.AddDate(0, 0, 7))
+	return overview, errors.Join(errs[:]...)
 }
 
 // notifyRosterGaps notifies the duty leader, once, of each understaffed watch in the next two days.
@@ -115,16 +115,16 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
-		open := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
-		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(open) > 0 {
+		vacant := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
+		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(vacant) > 0 {
 			messages = append(messages, notify.Message{
-				Key:  fmt.Sprint("gap/", w.Start.Unix(), open),
+				Key:  fmt.Sprint("gap/", w.Start.Unix(), vacant),
 				Kind: notify.KindDuty,
 				To:   []notify.Address{{Post: duty.Leader}},
 				Link: "/duty",
 				Title: notify.Text{
-					ZH: fmt.Sprintf("排班有空缺：%s少 %d 人", when, len(open)),
-					EN: fmt.Sprintf("A gap in the roster: %s is short of %d", when, len(open)),
+					ZH: fmt.Sprintf("排班有空缺：%s少 %d 人", when, len(vacant)),
+					EN: fmt.Sprintf("A gap in the roster: %s is short of %d", when, len(vacant)),
 				},
 				Urgent: time.Until(w.Start) < time.Hour,
 			})

@@ -42,7 +42,7 @@ func underPlan(t *testing.T, chapter string) *Service {
 		Docs:    docs,
 		People:  o.Directory.View,
 		Duty:    o.Duty,
-		Members: o.members,
+		Members: o.accountsByGroup,
 		Plan:    o.notifyPlan,
 		Logger:  slog.New(slog.DiscardHandler),
 	})

@@ -57,26 +57,26 @@ type Service struct {
 
 // New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
-	o := &Service{cfg: cfg}
-	o.Directory = directory.New(directory.Config{
+	svc := &Service{cfg: cfg}
+	svc.Directory = directory.New(directory.Config{
 		Site:     cfg.Site,
 		Tree:     cfg.Tree,
 		Docs:     cfg.Docs,
 		Plan:     cfg.Plan,
-		Accounts: o.accountNames,
+		Accounts: svc.accountNames,
 		Logger:   cfg.Logger,
 	})
-	o.Duty = duty.New(cfg.Docs, o.Directory.View)
-	o.Notifier = notify.New(notify.Config{
+	svc.Duty = duty.New(cfg.Docs, svc.Directory.View)
+	svc.Notifier = notify.New(notify.Config{
 		Site:    cfg.Name,
 		Docs:    cfg.Docs,
-		People:  o.Directory.View,
-		Duty:    o.Duty,
-		Members: o.members,
-		Plan:    o.notifyPlan,
+		People:  svc.Directory.View,
+		Duty:    svc.Duty,
+		Members: svc.accountsByGroup,
+		Plan:    svc.notifyPlan,
 		Logger:  cfg.Logger,
 	})
-	return o
+	return svc
 }
 
 func (svc *Service) accountNames() (names []string, err error) {
@@ -87,7 +87,7 @@ func (svc *Service) accountNames() (names []string, err error) {
 	return names, err
 }
 
-func (svc *Service) members() map[string][]string {
+func (svc *Service) accountsByGroup() map[string][]string {
 	accounts, err := svc.cfg.Accounts()
 	if err != nil {
 		svc.cfg.Logger.Error("accounts cannot be read: only the unit members in the directory are notified",
