@@ -34,8 +34,9 @@ const (
 // Message keys are class/group, or class/more/time for the summary of a flood.
 type alertClass struct {
 	name, level string
-	below       bool
-	label       notify.Text
+	// below selects the alerts of the sites below instead of this site's own.
+	below bool
+	label notify.Text
 }
 
 func alertClasses() []alertClass {
@@ -95,6 +96,7 @@ func (w *alertWatcher) notifyClass(
 ) error {
 	escalationDelay := time.Duration(rules.EscalateMinutes) * time.Minute
 	f := triage.Filter{
+		// The "!" selects this site without those below it.
 		Scope:  triage.Scope(w.cfg.Site + "!"),
 		From:   now.Add(-staleGroupAge),
 		Levels: []string{class.level},
@@ -121,6 +123,7 @@ func (w *alertWatcher) notifyClass(
 func (c alertClass) messages(
 	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
 ) (messages []notify.Message) {
+	// Count this class's recent notices against the cap, and find the groups already notified and the last summary.
 	remaining := rules.Cap
 	attemptsLeft := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
@@ -145,6 +148,8 @@ func (c alertClass) messages(
 	for i := range slices.Backward(open) {
 		g := &open[i]
 		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
+		// A group from below is due after one escalation delay for each tier between its site and this one. A site code
+		// has two digits per tier.
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
 		// the origin's clock may be ahead
 		due := slices.MinFunc([]time.Time{g.First, received},

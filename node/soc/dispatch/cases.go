@@ -47,6 +47,7 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 		Vital:  a.Importance == directory.EspeciallyImportant,
 	}
 	known.Important = known.Vital || a.Importance == directory.Important
+	// Map the directory's data marks to the plan's terms. The first match, which is the most sensitive, wins.
 	for _, mark := range [][2]string{
 		{"state_secret", "state secret"},
 		{"sensitive", "important sensitive information"},

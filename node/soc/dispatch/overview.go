@@ -52,6 +52,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		Unfiled: []string{},
 	}
 	for i, h := range c.Roles {
+		// This role is optional, so a vacancy is not reported.
 		if h.Role == plan.NoticeApprover {
 			c.Roles[i].Ours = false
 			c.Roles[i].Lack = ""
@@ -77,6 +78,8 @@ func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 
 // tierOf returns the tier whose plan roles a site must fill. A plan that has tiers above its own is a county's plan.
 func tierOf(site identity.Site, p *plan.Plan) string {
+	// The tier is named by its distance from the county level, such as "up1" for a city. A county code has six digits,
+	// two per tier.
 	above := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
 	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == above }) {
 		return above
@@ -91,7 +94,9 @@ type Overview struct {
 	Monday  time.Time    `json:"monday"`
 	Watches []duty.Watch `json:"watches" doc:"that begin in the week"`
 	Roster  *duty.Roster `json:"roster,omitempty" doc:"the latest"`
-	Notes   []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
+	// Notes holds the notes of the week and the day before it, and those still being handed over. Only users who may
+	// read alerts get them.
+	Notes []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
 // DutyOverview returns the current watch, and the week that contains the given time.
