@@ -77,11 +77,11 @@ func directoryRolesCommand() command.Command {
 }
 
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
-	done, err := ImportEntries(ctx, c, f.Args[0], t)
-	summarize := func(done directory.Imported) string {
-		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], done, t.Typed)
+	result, err := ImportEntries(ctx, c, f.Args[0], t)
+	summarize := func(result directory.Imported) string {
+		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, t.Typed)
 	}
-	if err = command.Present(f, done, err, summarize); err == nil && done.Bad > 0 {
+	if err = command.Present(f, result, err, summarize); err == nil && result.Bad > 0 {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
@@ -167,9 +167,9 @@ Entries that have changed since, or that others name, stay and are listed, and t
 					command.Word(f.Args[0]), which); err != nil {
 					return err
 				}
-				done, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
-				if err = command.Present(f, done, err,
-					dispatchtext.For(f.Env.Stdout).Undone); err == nil && done.Refused > 0 {
+				result, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
+				if err = command.Present(f, result, err,
+					dispatchtext.For(f.Env.Stdout).Undone); err == nil && result.Refused > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

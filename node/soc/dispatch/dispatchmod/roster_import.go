@@ -53,19 +53,19 @@ func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightTriage,
 		BodyMax: duty.TableBytesMax*4/3 + 64<<10,
 		Summary: "Put a roster table in force, unless a row is bad",
-	}, func(ctx context.Context, o *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
+	}, func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
 		r, err := rosterJSON(in.Body.Content)
 		switch {
 		case err != nil:
 			return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 		case r != nil:
-			return o.Duty.ImportRoster(ctx, *r, in.Body.Trial)
+			return svc.Duty.ImportRoster(ctx, *r, in.Body.Trial)
 		}
-		return o.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.Trial)
+		return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.Trial)
 	})
 
 	type (
-		wanted struct {
+		templateParams struct {
 			Format   string `query:"format" enum:"xlsx,csv" default:"xlsx"`
 			Language string `query:"language" enum:"zh,en" default:"zh"`
 		}
@@ -86,7 +86,7 @@ func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 	described.Responses = map[string]*huma.Response{
 		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
 	}
-	huma.Register(s.Huma, described, func(ctx context.Context, in *wanted) (*file, error) {
+	huma.Register(s.Huma, described, func(ctx context.Context, in *templateParams) (*file, error) {
 		var out bytes.Buffer
 		rows := duty.Template(in.Language != "en")
 		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{

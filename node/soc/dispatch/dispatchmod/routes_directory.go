@@ -77,7 +77,7 @@ func HandleNoContent[I any](
 
 func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 	const tag = "directory"
-	type whose struct {
+	type siteParams struct {
 		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 	}
 	HandleWithService(s, disp, tag, api.Operation{
@@ -87,8 +87,8 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightLook,
 		Summary: "Units, persons, and who holds which role of the plan",
 	},
-		func(_ context.Context, o *dispatch.Service, in *whose) (dispatch.Contacts, error) {
-			return o.Contacts(identity.Site(in.Site))
+		func(_ context.Context, svc *dispatch.Service, in *siteParams) (dispatch.Contacts, error) {
+			return svc.Contacts(identity.Site(in.Site))
 		})
 	HandleWithService(s, disp, tag, api.Operation{
 		Method:  "GET",
@@ -97,8 +97,8 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightLook,
 		Summary: "Assets of this site and of those below",
 	},
-		func(_ context.Context, o *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
-			return o.Directory.Search(*in, time.Now())
+		func(_ context.Context, svc *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
+			return svc.Directory.Search(*in, time.Now())
 		})
 	HandleWithService(s, disp, tag, api.Operation{
 		Method:     "GET",
@@ -108,19 +108,19 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		OwnAccount: true,
 		Summary:    "The assets of one's own unit",
 	},
-		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
-			return o.OwnAssets(&api.CallerOf(ctx).Session.Account)
+		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
+			return svc.OwnAssets(&api.CallerOf(ctx).Session.Account)
 		})
 	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
 	// accounts.
-	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(o *dispatch.Service) *directory.Units {
-		return o.Directory.Units
+	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(svc *dispatch.Service) *directory.Units {
+		return svc.Directory.Units
 	})
-	entryRoutes(s, disp, tag, "person", user.RightUsers, func(o *dispatch.Service) *directory.Persons {
-		return o.Directory.Persons
+	entryRoutes(s, disp, tag, "person", user.RightUsers, func(svc *dispatch.Service) *directory.Persons {
+		return svc.Directory.Persons
 	})
-	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(o *dispatch.Service) *directory.Assets {
-		return o.Directory.Assets
+	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(svc *dispatch.Service) *directory.Assets {
+		return svc.Directory.Assets
 	})
 }
 
@@ -140,8 +140,8 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Need:    need,
 		Summary: "Enter one of the " + plural + ", or with its id and version change it",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[E]) (P, error) {
-			return list(o).Save(ctx, in.Body)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
+			return list(svc).Save(ctx, in.Body)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "DELETE",
@@ -150,8 +150,8 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Need:    need,
 		Summary: "Remove one of the " + plural,
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
-			return list(o).Remove(ctx, in.ID)
+		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
+			return list(svc).Remove(ctx, in.ID)
 		})
 	HandleWithService(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -161,9 +161,9 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		BodyMax: TableBytesMax*4/3 + 1<<16,
 		Summary: "Enter a table of " + plural,
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
-			return list(o).Import(ctx, directory.Upload{
+			return list(svc).Import(ctx, directory.Upload{
 				Content:    t.Content,
 				Columns:    t.Columns,
 				Overwrite:  t.Overwrite,
@@ -178,10 +178,10 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Need:    need,
 		Summary: "Undo an import of " + plural,
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
-			return list(o).Undo(ctx, in.Body.ID)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
+			return list(svc).Undo(ctx, in.Body.ID)
 		})
-	type form struct {
+	type templateParams struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
@@ -192,7 +192,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Need:    user.RightLook,
 		Summary: "A table of " + plural + " to fill in",
 	}
-	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *form) (*huma.StreamResponse, error) {
+	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
 		return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
 	})
 	export := api.Operation{

@@ -46,7 +46,7 @@ type InboxSeen struct {
 	IDs []string `json:"ids" maxItems:"200"`
 }
 
-type remarkOn struct {
+type remarkInput struct {
 	ID   string `path:"id" maxLength:"64"`
 	Body DutyRemark
 }
@@ -71,12 +71,12 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightLook,
 		Summary: "Who is on duty now and in a week, and the log",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *week) (dispatch.Overview, error) {
-			b, err := o.DutyOverview(in.Within)
+		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
+			overview, err := svc.DutyOverview(in.Within)
 			if !api.CallerOf(ctx).May(user.RightAlerts) {
-				b.Notes = []*duty.Note{}
+				overview.Notes = []*duty.Note{}
 			}
-			return b, err
+			return overview, err
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "PUT",
@@ -85,8 +85,8 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightTriage,
 		Summary: "Put a roster in force from a day on",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Roster]) error {
-			return o.Duty.SetRoster(ctx, in.Body)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Roster]) error {
+			return svc.Duty.SetRoster(ctx, in.Body)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -95,8 +95,8 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightTriage,
 		Summary: "Give one post of one watch to somebody else",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Swap]) error {
-			return o.Duty.Swap(ctx, in.Body)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Swap]) error {
+			return svc.Duty.Swap(ctx, in.Body)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -105,8 +105,8 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightTriage,
 		Summary: "Write into the log, hand over, take over",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[DutyLine]) error {
-			return o.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[DutyLine]) error {
+			return svc.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -115,8 +115,8 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightTriage,
 		Summary: "Say that what was handed over is done",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
-			return o.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
+		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
+			return svc.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
 }
 
@@ -129,8 +129,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightSystem,
 		Summary: "Channels without their secrets, and how they fare",
 	},
-		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
-			return o.Notifier.Channels()
+		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
+			return svc.Notifier.Channels()
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -139,13 +139,13 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightSystem,
 		Summary: "Enter a channel, or with its version change it",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Channel]) error {
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
 			if in.Body.Kind == gateway.File {
 				if err := s.CheckPath(ctx, in.Body.Address); err != nil {
 					return err
 				}
 			}
-			return o.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
+			return svc.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "DELETE",
@@ -154,8 +154,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightSystem,
 		Summary: "Remove a channel",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
-			return o.Notifier.RemoveChannel(ctx, in.ID)
+		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
+			return svc.Notifier.RemoveChannel(ctx, in.ID)
 		})
 	HandleWithService(s, disp, tag, api.Operation{
 		Method:  "GET",
@@ -164,8 +164,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightLook,
 		Summary: "What goes which way, and when",
 	},
-		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
-			return o.Notifier.Rules()
+		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
+			return svc.Notifier.Rules()
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "PUT",
@@ -174,8 +174,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightSystem,
 		Summary: "Change what goes which way, and when",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Rules]) error {
-			return o.Notifier.SetRules(ctx, in.Body)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Rules]) error {
+			return svc.Notifier.SetRules(ctx, in.Body)
 		})
 	HandleWithService(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -185,8 +185,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		OrNeed:  user.RightSystem,
 		Summary: "Try whether people can be reached, or a channel",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
-			return o.Test(ctx, callerName(ctx), in.Body)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
+			return svc.Test(ctx, callerName(ctx), in.Body)
 		})
 	HandleWithService(s, disp, tag, api.Operation{
 		Method:  "GET",
@@ -195,8 +195,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightLook,
 		Summary: "What became of messages; all of them for who may read alerts",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
-			return o.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
+		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
+			return svc.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:  "POST",
@@ -205,8 +205,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		Need:    user.RightTriage,
 		Summary: "End a call, and say who was reached how",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
-			_, err := o.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
+		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
+			_, err := svc.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err
 		})
 
@@ -219,8 +219,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		NeedsSetupDone: true,
 		Summary:        "What one has been told",
 	},
-		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
-			return o.Notifier.Inbox(me(ctx).Name)
+		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
+			return svc.Notifier.Inbox(me(ctx).Name)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:         "POST",
@@ -230,8 +230,8 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		NeedsSetupDone: true,
 		Summary:        "Mark notices as seen",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.Body[InboxSeen]) error {
-			return o.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[InboxSeen]) error {
+			return svc.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
 		})
 	HandleNoContent(s, disp, tag, api.Operation{
 		Method:         "POST",
@@ -241,7 +241,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		NeedsSetupDone: true,
 		Summary:        "Confirm a notice, which ends its call",
 	},
-		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
-			return o.Confirm(ctx, in.ID, me(ctx))
+		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
+			return svc.Confirm(ctx, in.ID, me(ctx))
 		})
 }
