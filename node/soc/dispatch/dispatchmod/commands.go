@@ -241,7 +241,7 @@ func directoryExportCommand() command.Command {
 		})
 }
 
-// parseDutyTime parses a date, or a date and a time, in the rosters' time zone.
+// parseDutyTime parses "now", a date, or a date and a time, in the rosters' time zone. A date alone means noon.
 func parseDutyTime(text string) (time.Time, error) {
 	if text == "now" {
 		return time.Now(), nil
@@ -423,6 +423,7 @@ func notifyTestCommand() command.Command {
 					test.To = []notify.Address{to}
 				}
 				var r dispatch.Receipts
+				// Send the test once, and then poll until every delivery has been attempted.
 				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil &&
 					slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
 					time.Sleep(100 * time.Millisecond)

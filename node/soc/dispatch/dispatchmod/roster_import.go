@@ -31,7 +31,8 @@ const (
 type RosterImport struct {
 	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
-	Trial   bool          `json:"trial,omitempty" doc:"only say what would become of it"`
+	// Trial requests a dry run.
+	Trial bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
 // rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.

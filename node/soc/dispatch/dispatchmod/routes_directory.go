@@ -33,11 +33,13 @@ type TableImport struct {
 	Overwrite  bool          `json:"overwrite,omitempty" doc:"rows may turn an entry into a different thing"`
 	ClearEmpty bool          `json:"clear_empty,omitempty" doc:"an empty cell clears the stored value"`
 	Typed      bool          `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
-	Trial      bool          `json:"trial,omitempty" doc:"only say what would become of it"`
+	// Trial requests a dry run.
+	Trial bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
 // ImportUndo identifies the import to undo.
 type ImportUndo struct {
+	// ID is the Undo field of the import's result. It defaults to the latest import of this kind.
 	ID string `json:"id,omitempty" maxLength:"64" doc:"the undo of its answer; none: the latest of this kind"`
 }
 
