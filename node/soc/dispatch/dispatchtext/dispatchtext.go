@@ -86,9 +86,9 @@ func (p Printer) Units(c dispatch.Contacts) string {
 func (p Printer) Persons(c dispatch.Contacts) string {
 	t := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles")
 	name := nameResolver(c)
-	for _, x := range c.Persons {
-		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filingRole(x.Filed),
-			name("person", x.Deputy), name("role", x.Roles...))
+	for _, person := range c.Persons {
+		t.Row(person.ID, person.Version, person.Name, name("unit", person.Unit), person.Phone, person.Mail, person.Account, p.filingRole(person.Filed),
+			name("person", person.Deputy), name("role", person.Roles...))
 	}
 	return p.render(t)
 }
@@ -131,17 +131,17 @@ func (p Printer) Assets(found directory.Inventory) string {
 }
 
 // Overview formats the week's shifts and the duty log.
-func (p Printer) Overview(b dispatch.Overview) string {
-	watches := b.Watches
-	if b.Now != nil && b.Now.Start.Before(b.Monday) {
-		watches = append([]duty.Watch{*b.Now}, watches...)
+func (p Printer) Overview(overview dispatch.Overview) string {
+	watches := overview.Watches
+	if overview.Now != nil && overview.Now.Start.Before(overview.Monday) {
+		watches = append([]duty.Watch{*overview.Now}, watches...)
 	}
-	out := p.watchTable(watches, b.Now)
-	if b.Roster == nil {
+	out := p.watchTable(watches, overview.Now)
+	if overview.Roster == nil {
 		out = p.T("nobody is on duty: there is no roster (see: fengsui help duty roster)\n")
 	}
 	log := terminal.NewTable("id", "at", "kind", "by", "text", "done")
-	for _, n := range b.Notes {
+	for _, n := range overview.Notes {
 		log.Row(n.ID, formatMinute(n.At), terminal.Word(n.Kind), n.By, n.Text, n.Outcome)
 	}
 	if log.Len() > 0 {

@@ -11,17 +11,17 @@ const changesShown = 20
 
 // Imported formats the result of an import: how the file was read, the bad rows, the replaced values, and the counts.
 // For a typed entry it omits the row number and the replaced values, which its author knows.
-func (p Printer) Imported(kind string, done directory.Imported, typed bool) string {
+func (p Printer) Imported(kind string, result directory.Imported, typed bool) string {
 	var b strings.Builder
-	if done.Table != nil {
-		for _, note := range done.Table.Notes() {
+	if result.Table != nil {
+		for _, note := range result.Table.Notes() {
 			fmt.Fprintln(&b, p.Message(note))
 		}
 	}
-	if done.Ignored != nil {
-		b.WriteString(p.Sprintf("columns that were left out: %q\n", done.Ignored))
+	if result.Ignored != nil {
+		b.WriteString(p.Sprintf("columns that were left out: %q\n", result.Ignored))
 	}
-	for _, f := range done.Faults {
+	for _, f := range result.Faults {
 		if f.Row > 0 && !typed {
 			b.WriteString(p.Message(f.Place()) + ": ")
 		}
@@ -30,10 +30,10 @@ func (p Printer) Imported(kind string, done directory.Imported, typed bool) stri
 		}
 		fmt.Fprintln(&b, p.Message(f.Text))
 	}
-	if more := done.Bad - len(done.Faults); more > 0 {
+	if more := result.Bad - len(result.Faults); more > 0 {
 		b.WriteString(p.Sprintf("and %d more bad rows\n", more))
 	}
-	for i, c := range done.Changes {
+	for i, c := range result.Changes {
 		if typed {
 			break
 		}
@@ -44,23 +44,23 @@ func (p Printer) Imported(kind string, done directory.Imported, typed bool) stri
 		b.WriteString(p.Sprintf("%s: %s of %q changes from %q to %q\n", p.Message(c.Place()), c.Column, c.Name, c.From,
 			c.To))
 	}
-	for _, n := range done.Notes {
+	for _, n := range result.Notes {
 		b.WriteString(p.Sprintf("%s: %d\n", p.Message(n.Text), n.Count))
 	}
-	if done.Undo != "" {
-		b.WriteString(p.Sprintf("to undo it: fengsui directory undo %s %s\n", kind, done.Undo))
+	if result.Undo != "" {
+		b.WriteString(p.Sprintf("to undo it: fengsui directory undo %s %s\n", kind, result.Undo))
 	}
 	return b.String() +
-		p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", done.Added, done.Changed, done.Unchanged, done.Bad)
+		p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", result.Added, result.Changed, result.Unchanged, result.Bad)
 }
 
 // Undone formats the result of undoing an import: the entries that remain, and the counts.
-func (p Printer) Undone(done directory.Undone) string {
+func (p Printer) Undone(result directory.Undone) string {
 	var b strings.Builder
-	for _, r := range done.Refusals {
+	for _, r := range result.Refusals {
 		b.WriteString(p.Sprintf("%s %q: %s\n", r.ID, r.Name, p.Message(r.Text)))
 	}
 	return b.String() +
-		p.Sprintf("import %s: %d removed, %d restored, %d refused\n", done.ID, done.Removed, done.Restored,
-			done.Refused)
+		p.Sprintf("import %s: %d removed, %d restored, %d refused\n", result.ID, result.Removed, result.Restored,
+			result.Refused)
 }

@@ -11,20 +11,20 @@ import (
 )
 
 // RosterImported formats the result of importing a roster file.
-func (p Printer) RosterImported(done duty.Imported) string {
+func (p Printer) RosterImported(result duty.Imported) string {
 	var out strings.Builder
-	if !done.Applied && len(done.Watches) > 0 {
-		out.WriteString(p.watchTable(done.Watches, nil) + "\n")
+	if !result.Applied && len(result.Watches) > 0 {
+		out.WriteString(p.watchTable(result.Watches, nil) + "\n")
 	}
-	notes, read := done.Notes, ""
-	if done.Table != nil {
-		notes, read = append(done.Table.Notes(), notes...), p.Sprintf("%d rows read; ", done.Table.Rows)
+	notes, rowsRead := result.Notes, ""
+	if result.Table != nil {
+		notes, rowsRead = append(result.Table.Notes(), notes...), p.Sprintf("%d rows read; ", result.Table.Rows)
 	}
 	notes = slices.Clone(notes)
 	for i, note := range notes {
 		notes[i] = p.Message(note)
 	}
-	for _, f := range done.Faults {
+	for _, f := range result.Faults {
 		var place []string
 		if f.Sheet != "" {
 			place = append(place, p.Sprintf("sheet %s", f.Sheet))
@@ -40,18 +40,18 @@ func (p Printer) RosterImported(done duty.Imported) string {
 	for _, note := range notes {
 		out.WriteString(terminal.Clean(note) + "\n")
 	}
-	if len(done.Faults) > 0 || len(done.Watches) == 0 {
-		return out.String() + read + p.T("nothing was applied\n")
+	if len(result.Faults) > 0 || len(result.Watches) == 0 {
+		return out.String() + rowsRead + p.T("nothing was applied\n")
 	}
-	span := p.Sprintf(" to %s", formatMinute(done.Watches[len(done.Watches)-1].End))
+	span := p.Sprintf(" to %s", formatMinute(result.Watches[len(result.Watches)-1].End))
 	state := p.T("applied")
-	if done.Weekly || done.Table == nil {
+	if result.Weekly || result.Table == nil {
 		span = p.T(", repeating")
 	}
-	if !done.Applied {
+	if !result.Applied {
 		state = p.T("not applied (dry run)")
 	}
-	return out.String() + read +
-		p.Sprintf("%d shifts from %s: %s\n", len(done.Watches),
-			beijing.Format(done.Watches[0].Start, "2006-01-02 15:04")+span, state)
+	return out.String() + rowsRead +
+		p.Sprintf("%d shifts from %s: %s\n", len(result.Watches),
+			beijing.Format(result.Watches[0].Start, "2006-01-02 15:04")+span, state)
 }
