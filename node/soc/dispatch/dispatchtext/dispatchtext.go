@@ -161,6 +161,7 @@ func (p Printer) weekday(t time.Time) string {
 func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
+		// A row has a marker for the current shift, the start, the shift's name, and then one column for each post.
 		row := []any{" ", p.weekday(w.Start) + " " + formatMinute(w.Start), w.Shift, "", "", "", ""}
 		if now != nil && w.Start.Equal(now.Start) {
 			row[0] = p.T("now")
