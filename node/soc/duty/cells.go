@@ -84,7 +84,7 @@ var (
 // parseDays parses dates and ranges of dates. A date without a year gets the year that puts it closest to near.
 func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 	for _, part := range strings.FieldsFunc(foldRange(cell), isListMark) {
-		named := weekdayWord.FindAllString(part, -1)
+		namedWeekdays := weekdayWord.FindAllString(part, -1)
 		part = strings.TrimSpace(emptyPair.ReplaceAllString(weekdayWord.ReplaceAllString(part, ""), ""))
 		if !strings.Contains(part, "~") {
 			part = hyphenated.ReplaceAllString(part, "$1~$2")
@@ -104,7 +104,7 @@ func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 			return nil, fmt.Errorf("%s is more than 400 days from today", formatDate(last))
 		case len(days)+int(last.Sub(first)/day) >= daysMax:
 			return nil, fmt.Errorf("more than %d days", daysMax)
-		case named != nil && !parseWeekdays(named[0]).has(first):
+		case namedWeekdays != nil && !parseWeekdays(namedWeekdays[0]).has(first):
 			return nil, weekdayMismatch(first)
 		}
 		for near = first; !near.After(last); near = near.Add(day) {
@@ -120,14 +120,14 @@ func weekdayMismatch(t time.Time) error {
 }
 
 // parseDay parses one date. If it follows another date in the same cell, its month may be omitted too.
-func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
+func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) {
 	compact := strings.ReplaceAll(text, " ", "")
 	m := noYear.FindStringSubmatch(compact)
-	if m == nil && follows {
+	if m == nil && followsDate {
 		m = shortEnd.FindStringSubmatch(compact)
 	}
 	switch {
-	case m == nil && shortEnd.MatchString(compact), m != nil && m[1] == "" && !follows:
+	case m == nil && shortEnd.MatchString(compact), m != nil && m[1] == "" && !followsDate:
 		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
 	case m == nil:
 		d, err := document.ParseDate(strings.TrimSpace(text), Zone)

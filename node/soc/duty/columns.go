@@ -19,7 +19,7 @@ const (
 	RowsMax       = 10_000
 	daysMax       = 2*400 + 1
 	cellDaysMax   = 200_000 // cells of names, each counted once per day that it applies to
-	turnMax       = 62      // persons of an Assignment
+	rotationMax   = 62      // persons of an Assignment
 	shiftsMax     = 6
 )
 
@@ -173,7 +173,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		found = scanColumns(source, o)
 	}
 	columns := map[string]personColumn{}
-	shown := map[string]string{}
+	displayedField := map[string]string{}
 	for _, in := range found {
 		key := document.Heading(in.Heading)
 		field, isChosen := chosen[key]
@@ -182,7 +182,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			continue
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
-		if _, twice := columns[key]; twice &&
+		if _, duplicate := columns[key]; duplicate &&
 			slices.ContainsFunc(found, func(other table.Column) bool {
 				return other.Heading == in.Heading && other.Field != in.Field
 			}) {
@@ -190,10 +190,10 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			continue
 		}
 		columns[key] = c
-		shown[key] = cmp.Or(field, headingFieldPrefix+in.Heading)
+		displayedField[key] = cmp.Or(field, headingFieldPrefix+in.Heading)
 		o.Mapping[in.Heading] = headingFieldPrefix + in.Heading
 		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
-			shown[key] = c.post
+			displayedField[key] = c.post
 		}
 		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + in.Heading})
 	}
@@ -211,7 +211,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	t.Summary.Fields = Fields()
 	for i, c := range t.Summary.Columns {
-		field := cmp.Or(shown[document.Heading(c.Heading)], c.Field)
+		field := cmp.Or(displayedField[document.Heading(c.Heading)], c.Field)
 		t.Summary.Columns[i].Field = field
 		if strings.HasPrefix(field, headingFieldPrefix) {
 			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
@@ -223,21 +223,21 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 // classifyColumn determines the post, hours and days of a column of names. A heading that is more specific than its
 // field takes precedence, unless the user has chosen the field.
 func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
-	c, understood := parseColumnHeading(heading)
-	if !understood {
+	c, parsed := parseColumnHeading(heading)
+	if !parsed {
 		c = personColumn{hours: noHours}
 	}
 	switch {
 	case slices.Contains(Posts(), field):
-		if chosen || !understood {
+		if chosen || !parsed {
 			c.post = field
 		}
 	case field == dayShift || field == nightShift:
-		if chosen || !understood {
+		if chosen || !parsed {
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
-		return c, understood && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
+		return c, parsed && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true
 }

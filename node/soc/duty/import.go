@@ -76,7 +76,7 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 	// the API's schema has not validated a roster inside a file
 	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) {
 		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post",
-			shiftsMax, turnMax)
+			shiftsMax, rotationMax)
 	}
 	v, errPeople := svc.people()
 	swaps, errSwaps := svc.swaps.All()
@@ -97,7 +97,7 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 
 func (s Shift) exceedsLimits() bool {
 	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 ||
-		slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > turnMax })
+		slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > rotationMax })
 }
 
 // planRosters converts a table to rosters. It returns at least one roster, or at least one fault.
@@ -129,9 +129,9 @@ func planRosters(
 		}
 	}
 	today := formatDate(time.Now())
-	s, present := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
-	s.fillHours(r.entries, present)
-	s.fill(r.entries, present)
+	s, current := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
+	s.fillHours(r.entries, current)
+	s.fill(r.entries, current)
 	if len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
@@ -153,21 +153,21 @@ func planRosters(
 // merge returns the site's rosters combined with those from a table.
 func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*Roster {
 	next := maps.Clone(all)
-	set := map[string]bool{}
+	inTable := map[string]bool{}
 	if next == nil {
 		next = map[string]*Roster{}
 	}
 	for _, d := range s.days {
-		set[formatDate(d)] = true
+		inTable[formatDate(d)] = true
 	}
 	oldest := cmp.Or(inForce(all, formatDate(time.Now().Add(-retention))), &Roster{}).From
 	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
-		return set[from] || from < oldest || s.weekly && from > rosters[0].From
+		return inTable[from] || from < oldest || s.weekly && from > rosters[0].From
 	})
 	for _, r := range rosters {
 		next[r.From] = r
 		after := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
-		if s.weekly || set[after] || all[after] != nil {
+		if s.weekly || inTable[after] || all[after] != nil {
 			continue
 		}
 		if old := inForce(all, after); old != nil {
@@ -237,21 +237,21 @@ func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps 
 			_, named := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)
 			return !named
 		})
-	open, instead := 0, 0
+	vacant, substituted := 0, 0
 	for _, w := range list {
 		for _, holder := range w.Holders {
 			if holder.Person == "" {
-				open++
+				vacant++
 			} else if holder.Instead {
-				instead++
+				substituted++
 			}
 		}
 	}
-	if open > 0 {
-		s.note("posts that nobody holds: %d", open)
+	if vacant > 0 {
+		s.note("posts that nobody holds: %d", vacant)
 	}
-	if instead > 0 {
-		s.note("posts that go to somebody else, by an earlier swap or as a deputy: %d", instead)
+	if substituted > 0 {
+		s.note("posts that go to somebody else, by an earlier swap or as a deputy: %d", substituted)
 	}
 	return list
 }

@@ -253,7 +253,7 @@ func watchesOf(
 		if r == nil {
 			continue
 		}
-		days := int(at.Sub(timeAt(r.From, "00:00")) / day)
+		daysSinceStart := int(at.Sub(timeAt(r.From, "00:00")) / day)
 		for i, s := range r.Shifts {
 			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []Seat{}}
 			if next := formatDate(at.Add(day)); i+1 == len(r.Shifts) {
@@ -265,7 +265,7 @@ func watchesOf(
 				continue
 			}
 			for _, t := range s.Turns {
-				w.Holders = append(w.Holders, w.holderOf(v, t, days, swaps[swapID(w.Start, t.Post)], now))
+				w.Holders = append(w.Holders, w.holderOf(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
 			}
 			list = append(list, w)
 		}
@@ -273,10 +273,10 @@ func watchesOf(
 	return list
 }
 
-func (w *Watch) holderOf(v *directory.View, t Assignment, days int, swap *storedSwap, now time.Time) Seat {
+func (w *Watch) holderOf(v *directory.View, t Assignment, daysSinceStart int, swap *storedSwap, now time.Time) Seat {
 	planned := ""
 	if len(t.Persons) > 0 {
-		planned = t.Persons[days%len(t.Persons)]
+		planned = t.Persons[daysSinceStart%len(t.Persons)]
 	}
 	id := planned
 	if swap != nil {

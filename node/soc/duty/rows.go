@@ -25,7 +25,7 @@ const faultsMax = 200
 
 // entry is one cell of names: the persons who take a post of a shift on some days.
 type entry struct {
-	place    Fault
+	location Fault
 	days     []time.Time // if nil, every week on weekdays
 	weekdays weekdays
 	hours    shiftHours
@@ -156,7 +156,7 @@ func (r *rowReader) read(row table.Row) {
 		}
 		e := common
 		if err := r.readCell(&e, c); err != nil {
-			r.fail(e.place, err)
+			r.fail(e.location, err)
 		} else {
 			r.entries = append(r.entries, e)
 			r.cellDays = r.cellDays + max(len(e.days), 1)
@@ -239,7 +239,7 @@ func (h shiftHours) or(other shiftHours) shiftHours {
 
 // readCell completes the entry of a row with one of its columns of names.
 func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
-	e.place = r.faultAt(c.field)
+	e.location = r.faultAt(c.field)
 	if c.hours != noHours {
 		e.hours = c.hours
 	}

@@ -57,7 +57,7 @@ var defaultStarts = map[string]int{
 
 // fillHours gives a start time to shifts that have only a name. It takes the time from another row, the current roster,
 // or the defaults.
-func (s *schedule) fillHours(entries []entry, present *Roster) {
+func (s *schedule) fillHours(entries []entry, current *Roster) {
 	known := map[string]shiftHours{}
 	for _, e := range entries {
 		if _, seen := known[e.hours.name]; !seen && e.hours.start != unstated {
@@ -78,15 +78,15 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 			continue
 		}
 		start, ok := defaultStarts[h.name]
-		if j := slices.IndexFunc(present.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
-			start = minuteOf(present.Shifts[j].Start)
+		if j := slices.IndexFunc(current.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
+			start = minuteOf(current.Shifts[j].Start)
 			ok = true
 		}
 		h.start = start
 		if ok {
 			s.note("the table gives no hours for %s: it begins at %s", h.name, formatClock(start))
 		} else {
-			s.fail(entries[i].place, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
+			s.fail(entries[i].location, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
 		}
 	}
 }
@@ -94,7 +94,7 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(start[3:]) }
 
 // fill sorts entries into days and shifts.
-func (s *schedule) fill(entries []entry, present *Roster) {
+func (s *schedule) fill(entries []entry, current *Roster) {
 	s.slots = map[int64]map[int]*slot{}
 	s.names = map[int]string{}
 	s.weekly = !slices.ContainsFunc(entries, func(e entry) bool { return e.days != nil })
@@ -107,12 +107,12 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 		case s.weekly:
 			e.days = slices.DeleteFunc(slices.Clone(week), func(d time.Time) bool { return !e.weekdays.has(d) })
 		case e.days == nil && e.persons != nil:
-			s.fail(e.place, errors.New("it has no date, although other rows have"))
+			s.fail(e.location, errors.New("it has no date, although other rows have"))
 		}
 		if e.hours.start != unstated && (s.names[e.hours.start] == "" || s.names[e.hours.start] == allDay) {
 			s.names[e.hours.start] = e.hours.name
 			if len(s.names) > shiftsMax {
-				s.fail(e.place, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
+				s.fail(e.location, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
 				return
 			}
 		}
@@ -122,8 +122,8 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 	}
 	if len(s.names) == 0 {
 		start := defaultStart
-		if len(present.Shifts) > 0 {
-			start = minuteOf(present.Shifts[0].Start)
+		if len(current.Shifts) > 0 {
+			start = minuteOf(current.Shifts[0].Start)
 		}
 		s.names[start] = allDay
 		s.note("the table gives no hours: a day of duty begins at %s", formatClock(start))
@@ -139,18 +139,18 @@ func (s *schedule) put(d time.Time, e entry) {
 	if s.slots[d.Unix()] == nil {
 		s.slots[d.Unix()], s.days = map[int]*slot{}, append(s.days, d)
 	}
-	at := s.slots[d.Unix()][e.hours.start]
-	if at == nil {
-		at = &slot{shiftHours: e.hours, posts: map[string][]string{}, place: e.place}
-		s.slots[d.Unix()][e.hours.start] = at
+	sl := s.slots[d.Unix()][e.hours.start]
+	if sl == nil {
+		sl = &slot{shiftHours: e.hours, posts: map[string][]string{}, place: e.location}
+		s.slots[d.Unix()][e.hours.start] = sl
 	}
-	if at.name != e.hours.name && at.name != "" && e.hours.name != "" && at.name != allDay && e.hours.name != allDay {
-		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name,
-			formatClock(at.start)))
+	if sl.name != e.hours.name && sl.name != "" && e.hours.name != "" && sl.name != allDay && e.hours.name != allDay {
+		s.fail(e.location, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", sl.name, e.hours.name,
+			formatClock(sl.start)))
 	}
-	at.add(e.post, e.persons)
-	if len(at.posts[e.post]) > 1 && e.persons != nil {
-		at.place = e.place
+	sl.add(e.post, e.persons)
+	if len(sl.posts[e.post]) > 1 && e.persons != nil {
+		sl.place = e.location
 	}
 }
 
@@ -177,52 +177,52 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	if s.weekly && d.Equal(s.days[0]) {
 		yesterday = s.days[6]
 	}
-	var last *slot
-	passed := minutesPerDay
+	var running *slot
+	dayOffset := minutesPerDay
 	for _, start := range s.starts {
-		last = cmp.Or(s.slots[yesterday.Unix()][start], last)
+		running = cmp.Or(s.slots[yesterday.Unix()][start], running)
 	}
 	for i, start := range s.starts {
-		at, name := slots[start], s.names[start]
+		sl, name := slots[start], s.names[start]
 		switch {
-		case at != nil:
-			last, passed = at, 0
+		case sl != nil:
+			running, dayOffset = sl, 0
 			if !s.weekly {
-				name = cmp.Or(at.name, name)
+				name = cmp.Or(sl.name, name)
 			}
-			s.noteEarlyEnd(at, s.starts[(i+1)%len(s.starts)])
-		case !last.covers(start + passed):
-			at = &slot{}
+			s.noteEarlyEnd(sl, s.starts[(i+1)%len(s.starts)])
+		case !running.covers(start + dayOffset):
+			sl = &slot{}
 		case s.weekly: // every day of a weekly roster must have the same shifts
-			at = last
+			sl = running
 		default:
 			continue
 		}
 		list = append(list, Shift{
 			Name:  fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))),
 			Start: formatClock(start),
-			Turns: s.assignPosts(at, allDaySlot, posts),
+			Turns: s.assignPosts(sl, allDaySlot, posts),
 		})
 	}
 	return list
 }
 
-func (s *schedule) noteEarlyEnd(at *slot, next int) {
-	if at.end != unstated && !at.covers(at.start+(next-at.start+minutesPerDay-1)%minutesPerDay) {
+func (s *schedule) noteEarlyEnd(sl *slot, next int) {
+	if sl.end != unstated && !sl.covers(sl.start+(next-sl.start+minutesPerDay-1)%minutesPerDay) {
 		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
-			formatClock(at.start), formatClock(at.end), formatClock(next))
+			formatClock(sl.start), formatClock(sl.end), formatClock(next))
 	}
 }
 
 // assignPosts assigns the persons of a shift to its posts. A post has one holder, so further persons in a cell take the
 // free posts of backup and analyst.
-func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []Assignment) {
+func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (turns []Assignment) {
 	holder := map[string]string{}
-	var further []string
-	place := at.place
+	var extra []string
+	place := sl.place
 	for _, post := range posts {
-		from := at
-		if len(at.posts[post]) == 0 && allDaySlot != nil {
+		from := sl
+		if len(sl.posts[post]) == 0 && allDaySlot != nil {
 			from = allDaySlot
 		}
 		holder[post] = ""
@@ -230,18 +230,18 @@ func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []As
 			holder[post] = from.posts[post][0]
 		}
 		if len(from.posts[post]) > 1 {
-			further = append(further, from.posts[post][1:]...)
+			extra = append(extra, from.posts[post][1:]...)
 			place = from.place
 		}
 	}
 	for _, post := range []string{Backup, Analyst} {
-		if len(further) > 0 && holder[post] == "" {
-			holder[post] = further[0]
-			further = further[1:]
+		if len(extra) > 0 && holder[post] == "" {
+			holder[post] = extra[0]
+			extra = extra[1:]
 			s.note("where a shift has several persons for one post, the first holds it and the next is its %s", post)
 		}
 	}
-	if len(further) > 0 {
+	if len(extra) > 0 {
 		s.fail(place,
 			errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
 	}
@@ -268,7 +268,7 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 	}
 	for i, d := range s.days {
 		shifts := s.shifts(d, posts)
-		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == turnMax ||
+		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == rotationMax ||
 			!sameShape(list[len(list)-1].Shifts, shifts) {
 			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
