@@ -32,6 +32,7 @@ func (w weekdays) has(t time.Time) bool { return w>>((t.Weekday()+6)%7)&1 == 1 }
 var (
 	weekdayWord = regexp.MustCompile(
 		`(?:每?周|星期|礼拜)\s*[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b`)
+	// weekdayMark rewrites weekdays as the digits 1 (Monday) to 7, with ~ for a range and commas between items.
 	weekdayMark = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,",
 		"weekdays", "1~5,", "每天", "1~7,", "每日", "1~7,", "daily", "1~7,",
 		"一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "日", "7", "天", "7", "每周", "", "周", "", "星期", "",
@@ -43,6 +44,7 @@ var (
 // parseWeekdays parses 周一, 星期一至五, 周六、日, 周末, Mon-Fri or 1. It returns the empty set for anything else.
 func parseWeekdays(cell string) (set weekdays) {
 	text := weekdayMark.Replace(weekdayWord.ReplaceAllStringFunc(foldRange(cell), func(word string) string {
+		// Shorten an English name to three letters.
 		if word[0] <= 'z' {
 			return word[:3]
 		}
@@ -127,6 +129,7 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 		m = shortEnd.FindStringSubmatch(compact)
 	}
 	switch {
+	// A first date is ambiguous if it has the form 1-4, or has no month.
 	case m == nil && shortEnd.MatchString(compact), m != nil && m[1] == "" && !followsDate:
 		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
 	case m == nil:
@@ -182,7 +185,8 @@ var (
 	wholeDay   = regexp.MustCompile(`24\s*(小时|h)`)
 )
 
-// parseClock converts the six groups of clockPattern to minutes of the day.
+// parseClock converts the six groups of clockPattern to minutes of the day. m[0] is the Chinese part of the day, such
+// as 下午 (afternoon) or 晚 (evening), m[1] the hour, m[2] or m[3] the minutes (半 means 30), and m[5] am or pm.
 func parseClock(m []string) (int, error) {
 	hour := atoiOrZero(m[1])
 	minute := atoiOrZero(m[2] + strings.ReplaceAll(m[3], "半", "30"))
@@ -199,7 +203,8 @@ func parseClock(m []string) (int, error) {
 	return (hour*60 + minute) % minutesPerDay, nil
 }
 
-// parseHours reads 白班, 08:00-20:00, 夜班（20:00—次日8:00） or 8点.
+// parseHours parses a shift's name, its hours, or both: 白班 (day shift), 08:00-20:00, 夜班（20:00—次日8:00） or 8点 (8
+// o'clock).
 func parseHours(cell string) (h shiftHours, err error) {
 	h = noHours
 	text := wholeDay.ReplaceAllString(foldRange(cell), "全天")
@@ -285,6 +290,7 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 			found = []*directory.Person{person}
 		}
 		if len(rest) > 0 {
+			// If the next word is the title or unit of some of these persons, it selects them and is consumed.
 			described := slices.DeleteFunc(slices.Clone(found), func(e *directory.Person) bool {
 				return e.Title != rest[0] && p.view.UnitName(e.Unit) != rest[0]
 			})

@@ -19,7 +19,7 @@ const (
 	RowsMax       = 10_000
 	daysMax       = 2*400 + 1
 	cellDaysMax   = 200_000 // cells of names, each counted once per day that it applies to
-	rotationMax   = 62      // persons of an Assignment
+	rotationMax   = 62      // persons in the rotation of one Assignment
 	shiftsMax     = 6
 )
 
@@ -64,7 +64,8 @@ type personColumn struct {
 	dates    string
 }
 
-// nameHeading is not an alias of a field, because it also appears in a second row of headings, below a post.
+// nameHeading means "name". It is not an alias of a field, because it also appears in a second row of headings, below a
+// post.
 const nameHeading = "姓名"
 
 // postWords maps each word for a post to that post. Generic words such as "persons" map to Officer.
@@ -164,6 +165,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			o.Mapping[heading], chosen[document.Heading(heading)] = field, field
 		}
 	}
+	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
 	found := scanColumns(source, o)
 	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
 		// 白班 is a cell here, and must not make its row look like headings.
@@ -199,6 +201,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	t, err := table.Read(content, o)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {
+		// Leave the derived fields out of the error message.
 		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
@@ -209,6 +212,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		return nil, nil, errors.New(
 			"the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
 	}
+	// Rewrite the summary with the field names that the user knows.
 	t.Summary.Fields = Fields()
 	for i, c := range t.Summary.Columns {
 		field := cmp.Or(displayedField[document.Heading(c.Heading)], c.Field)

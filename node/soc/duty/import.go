@@ -162,10 +162,14 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	}
 	oldest := cmp.Or(inForce(all, formatDate(time.Now().Add(-retention))), &Roster{}).From
 	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
+		// Drop the rosters that the table replaces and those past retention. A weekly table also replaces all later
+		// ones.
 		return inTable[from] || from < oldest || s.weekly && from > rosters[0].From
 	})
 	for _, r := range rosters {
 		next[r.From] = r
+		// Unless another roster begins the day after this one ends, resume the earlier roster then, or leave the posts
+		// vacant.
 		after := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
 		if s.weekly || inTable[after] || all[after] != nil {
 			continue

@@ -52,7 +52,8 @@ type Shift struct {
 
 // Assignment lists the persons who take a post in rotation.
 type Assignment struct {
-	Post    string   `json:"post" enum:"leader,officer,analyst,backup"`
+	Post string `json:"post" enum:"leader,officer,analyst,backup"`
+	// Persons take one day each from the roster's first day, and then repeat. An empty ID leaves that day vacant.
 	Persons []string `json:"persons" maxItems:"62" doc:"one a day from the roster's first day on, then again; an empty one leaves the day open"`
 }
 
@@ -134,6 +135,7 @@ func (svc *Service) Latest() (*Roster, error) {
 	return inForce(all, "9999-12-31"), err
 }
 
+// inForce returns the last roster that begins on or before date, or nil. all is keyed by start date.
 func inForce(all map[string]*Roster, date string) (r *Roster) {
 	for from, other := range all {
 		if from <= date && (r == nil || from > r.From) {

@@ -25,6 +25,7 @@ const faultsMax = 200
 
 // entry is one cell of names: the persons who take a post of a shift on some days.
 type entry struct {
+	// location identifies the cell, for use in a fault.
 	location Fault
 	days     []time.Time // if nil, every week on weekdays
 	weekdays weekdays
@@ -76,8 +77,8 @@ func (r *rowReader) faultAt(field string) Fault {
 	}
 }
 
-// load reads a row's cells. 同上 repeats the cell above, and so does an empty date, which is often written only once for
-// all rows of a day.
+// load reads a row's cells. 同上 ("same as above") repeats the cell above, and so does an empty date, which is often
+// written only once for all rows of a day.
 func (r *rowReader) load(row table.Row) {
 	r.above = r.cells
 	if row.Sheet != r.sheet || r.row.Number == 0 {
@@ -110,7 +111,7 @@ func (r *rowReader) load(row table.Row) {
 			r.names = append(r.names, rowNamesColumn{c, field})
 		}
 	}
-	// The heading 时间 is used for dates as often as for hours.
+	// The heading 时间 ("time") is used for dates as often as for hours.
 	if _, dated := row.Cell("date"); !dated {
 		_, err := parseDays(r.cells["hours"], r.near)
 		if err == nil && r.cells["hours"] != "" || strings.ContainsAny(r.cells["hours"], "年月周星") {
@@ -128,7 +129,8 @@ func (r *rowReader) read(row table.Row) {
 		r.fail(r.faultAt(""), errors.New(row.Fault))
 		return
 	}
-	// 带班领导 above 姓名, 职务 and 电话
+	// This row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a post. Only the
+	// name columns are read.
 	if slices.ContainsFunc(r.names, func(c rowNamesColumn) bool {
 		return document.Heading(r.cells[c.field]) == nameHeading
 	}) {
@@ -243,7 +245,7 @@ func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	if c.hours != noHours {
 		e.hours = c.hours
 	}
-	if c.post != "" && c.post != Officer { // 姓名 and 值班人员 take the row's post
+	if c.post != "" && c.post != Officer { // generic headings such as 姓名 (name) and 值班人员 (persons on duty) map to Officer, and take the row's post instead
 		e.post = c.post
 	}
 	e.post = cmp.Or(e.post, Officer)

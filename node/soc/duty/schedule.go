@@ -160,6 +160,7 @@ func (s *slot) covers(minute int) bool {
 	case s == nil:
 		return false
 	case s.end != unstated:
+		// The right side is the shift's last minute, counted from its start. An end equal to the start means 24 hours.
 		return minute-s.start <= (s.end-s.start+minutesPerDay-1)%minutesPerDay
 	}
 	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesPerDay
@@ -177,6 +178,8 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	if s.weekly && d.Equal(s.days[0]) {
 		yesterday = s.days[6]
 	}
+	// running is the latest shift that has begun, at first yesterday's last one. dayOffset converts today's minutes to
+	// that shift's day.
 	var running *slot
 	dayOffset := minutesPerDay
 	for _, start := range s.starts {
@@ -191,6 +194,8 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 				name = cmp.Or(sl.name, name)
 			}
 			s.noteEarlyEnd(sl, s.starts[(i+1)%len(s.starts)])
+		// The table has no shift at this time and the previous one has ended, so the posts are vacant. Otherwise the
+		// previous shift continues.
 		case !running.covers(start + dayOffset):
 			sl = &slot{}
 		case s.weekly: // every day of a weekly roster must have the same shifts
@@ -207,6 +212,7 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	return list
 }
 
+// noteEarlyEnd adds a note if a shift ends before next, the start of the following shift.
 func (s *schedule) noteEarlyEnd(sl *slot, next int) {
 	if sl.end != unstated && !sl.covers(sl.start+(next-sl.start+minutesPerDay-1)%minutesPerDay) {
 		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
