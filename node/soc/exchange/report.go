@@ -52,10 +52,10 @@ type ReportedCase struct {
 // call at any node finds either the receipt or the case.
 type receipt struct {
 	docstore.Head
-	Platform  identity.Site `json:"platform"`
-	Reference string        `json:"reference"`
-	First     time.Time     `json:"first"`
-	Number    string        `json:"number,omitempty"`
+	Platform      identity.Site `json:"platform"`
+	Reference     string        `json:"reference"`
+	FirstReceived time.Time     `json:"first"`
+	Number        string        `json:"number,omitempty"`
 }
 
 // ReportIncident opens an incident that is yet to be verified.
@@ -94,13 +94,13 @@ func (s *Service) openOnce(
 	var v cases.View
 	switch {
 	case errors.Is(err, docstore.ErrUnknown):
-		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, First: time.Now()}
+		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, FirstReceived: time.Now()}
 	case err != nil:
 		return ReportedCase{}, err
 	case r.Number != "":
 		return ReportedCase{r.Number, true}, nil
 	default:
-		v, err = s.findOpenedCase(ctx, who, o, r.First)
+		v, err = s.findOpenedCase(ctx, who, o, r.FirstReceived)
 		if err != nil {
 			return ReportedCase{}, err
 		}
@@ -214,6 +214,6 @@ func (s *Service) receiptsOf(platform identity.Site) (list []*receipt, err error
 			list = append(list, r)
 		}
 	}
-	slices.SortFunc(list, func(a, b *receipt) int { return a.First.Compare(b.First) })
+	slices.SortFunc(list, func(a, b *receipt) int { return a.FirstReceived.Compare(b.FirstReceived) })
 	return list, err
 }
