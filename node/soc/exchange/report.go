@@ -79,6 +79,8 @@ func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r W
 		r.Text)
 }
 
+// openOnce opens a case for a report, unless the platform's reference has already opened one. note, if not empty, is
+// added to the case once.
 func (s *Service) openOnce(
 	ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string,
 ) (ReportedCase, error) {
@@ -99,6 +101,7 @@ func (s *Service) openOnce(
 		return ReportedCase{}, err
 	case r.Number != "":
 		return ReportedCase{r.Number, true}, nil
+	// A receipt without a number belongs to an earlier call that is still running or was interrupted.
 	default:
 		v, err = s.findOpenedCase(ctx, who, o, r.FirstReceived)
 		if err != nil {
@@ -193,6 +196,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
 	}
 	changes := []docstore.Change{s.receipts.Put(r)}
+	// Make room for a new receipt by removing the oldest settled ones.
 	if r.Version == 0 {
 		for _, old := range settled[:min(len(settled), max(0, len(all)+1-receiptMax))] {
 			changes = append(changes, s.receipts.Remove(old))
