@@ -51,24 +51,24 @@ type pendingWork struct {
 
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// at most a minute, because the clock may be changed
-	a := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
+	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
 	due := func(at time.Time) bool {
-		if at.After(now) && at.Before(a.next) {
-			a.next = at
+		if at.After(now) && at.Before(work.next) {
+			work.next = at
 		}
 		return !at.After(now)
 	}
 	for _, n := range notices {
-		if n.State == Calling && due(n.Next) && len(a.escalations) < batchMax {
-			a.escalations = append(a.escalations, n.ID)
+		if n.State == Calling && due(n.Next) && len(work.escalations) < batchMax {
+			work.escalations = append(work.escalations, n.ID)
 		}
 		for at, d := range n.deliveries {
 			if d.State == Waiting && due(d.At) {
-				a.deliveries[d.Channel] = append(a.deliveries[d.Channel], dueDelivery{notice: n, deliveryIndex: at})
+				work.deliveries[d.Channel] = append(work.deliveries[d.Channel], dueDelivery{notice: n, deliveryIndex: at})
 			}
 		}
 	}
-	return a
+	return work
 }
 
 // Run sends deliveries and escalates unconfirmed notices until ctx ends or the ledger cannot be read. Channels are
@@ -99,8 +99,8 @@ func (n *Notifier) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		a := findPendingWork(notices, s.now)
-		for channel, deliveries := range a.deliveries {
+		work := findPendingWork(notices, s.now)
+		for channel, deliveries := range work.deliveries {
 			c := s.channel(channel)
 			queue := queueKey(channel, c)
 			if busy[queue] {
@@ -108,7 +108,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 			}
 			b := nextBatch(c, deliveries, func() *pacer { return robots.forChannel(c, s, notices) })
 			if b.deliveries == nil {
-				a.next = slices.MinFunc([]time.Time{a.next, b.retryAt}, time.Time.Compare)
+				work.next = slices.MinFunc([]time.Time{work.next, b.retryAt}, time.Time.Compare)
 				continue
 			}
 			busy[queue] = true
@@ -121,8 +121,8 @@ func (n *Notifier) Run(ctx context.Context) error {
 				}
 			})
 		}
-		if len(a.escalations) > 0 && n.escalate(ctx, s, a.escalations) != nil {
-			a.next = time.Now().Add(ledgerRetryDelay)
+		if len(work.escalations) > 0 && n.escalate(ctx, s, work.escalations) != nil {
+			work.next = time.Now().Add(ledgerRetryDelay)
 		}
 		select {
 		case <-ctx.Done():
@@ -130,7 +130,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 		case queue := <-finished:
 			delete(busy, queue)
 		case <-changed:
-		case <-time.After(time.Until(a.next)):
+		case <-time.After(time.Until(work.next)):
 		}
 	}
 }
@@ -172,14 +172,14 @@ func (s *snapshot) channel(name string) *Channel {
 }
 
 // isClosedTo reports whether the channel is removed or disabled. A test message may use a disabled channel.
-func (c *Channel) isClosedTo(e dueDelivery) bool { return c == nil || c.Off && e.notice.Only == "" }
+func (c *Channel) isClosedTo(dd dueDelivery) bool { return c == nil || c.Off && dd.notice.Only == "" }
 
 // nextBatch selects the next batch from the due deliveries of a channel.
 func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
 	slices.SortFunc(deliveries, compareByPriority)
 	switch {
 	case slices.ContainsFunc(deliveries, c.isClosedTo):
-		deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool { return !c.isClosedTo(e) })
+		deliveries = slices.DeleteFunc(deliveries, func(dd dueDelivery) bool { return !c.isClosedTo(dd) })
 	case c.IsRobot():
 		return robot().next(deliveries)
 	}
@@ -195,15 +195,15 @@ func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b bat
 		return
 	}
 	var posting task.Group
-	for i, e := range b.deliveries {
+	for i, dd := range b.deliveries {
 		posting.Go(func() {
-			if c.isClosedTo(e) {
-				e.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
+			if c.isClosedTo(dd) {
+				dd.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
 			} else {
-				e.err = n.cfg.Post(&c.Gateway, ctx, s.gatewayMessage(n.cfg.Site, e))
+				dd.err = n.cfg.Post(&c.Gateway, ctx, s.gatewayMessage(n.cfg.Site, dd))
 			}
-			e.ended = time.Now()
-			b.deliveries[i] = e
+			dd.ended = time.Now()
+			b.deliveries[i] = dd
 		})
 	}
 	posting.Wait()
@@ -212,13 +212,13 @@ func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b bat
 // recordOutcomes commits the results of the deliveries to the ledger, retrying until it succeeds or ctx ends.
 func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliveries []dueDelivery) {
 	var ids []string
-	for _, e := range deliveries {
-		ids = append(ids, e.notice.ID)
+	for _, dd := range deliveries {
+		ids = append(ids, dd.notice.ID)
 	}
 	record := func(notice *Notice) bool {
-		for _, e := range deliveries {
-			if e.notice.ID == notice.ID && e.notice.At.Equal(notice.At) {
-				*e.deliveryIn(notice) = e.outcome(e.deliveryIn(notice).State)
+		for _, dd := range deliveries {
+			if dd.notice.ID == notice.ID && dd.notice.At.Equal(notice.At) {
+				*dd.deliveryIn(notice) = dd.outcome(dd.deliveryIn(notice).State)
 			}
 		}
 		return true
@@ -229,13 +229,13 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 		case <-time.After(ledgerRetryDelay):
 		}
 	}
-	for _, e := range deliveries {
-		switch e.outcome(Waiting).State {
+	for _, dd := range deliveries {
+		switch dd.outcome(Waiting).State {
 		case Accepted:
 			n.Accepted.Add(1)
 		case Failed:
 			n.Failed.Add(1)
-			n.cfg.Logger.Warn("a delivery is given up", "channel", channel, "notice", e.notice.ID, "error", e.err)
+			n.cfg.Logger.Warn("a delivery is given up", "channel", channel, "notice", dd.notice.ID, "error", dd.err)
 		}
 	}
 }
@@ -280,39 +280,39 @@ func (dd dueDelivery) outcome(state string) Delivery {
 
 // gatewayMessage builds the outgoing message. It looks up phone numbers and addresses on every attempt, so that
 // correcting the directory fixes a failing delivery.
-func (s *snapshot) gatewayMessage(site string, e dueDelivery) gateway.Message {
-	n := e.notice
-	person := e.deliveryIn(e.notice).Person
+func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
+	n := dd.notice
+	person := dd.deliveryIn(dd.notice).Person
 	language := ""
-	l := gateway.Message{
-		ID:     fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery),
+	msg := gateway.Message{
+		ID:     fmt.Sprintf("%s-%d-%d", n.ID, dd.round, dd.delivery),
 		Site:   site,
 		Kind:   n.Kind,
 		At:     n.At.In(duty.Zone),
 		Urgent: n.Urgent,
 		Drill:  n.Drill,
 	}
-	for _, r := range n.Rounds[e.round].People {
+	for _, r := range n.Rounds[dd.round].People {
 		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
-			l.To = append(l.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
+			msg.To = append(msg.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
 			if person != "" {
 				language = p.Language
 			}
 		}
 	}
 	if s.rules.Console != "" {
-		l.Link = s.rules.Console + n.Link
+		msg.Link = s.rules.Console + n.Link
 		if n.Confirm {
-			l.Link = s.rules.Console + "/inbox"
+			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
 	mark := ""
-	l.Title = n.Title.In(language)
+	msg.Title = n.Title.In(language)
 	if n.Drill {
 		mark = drillMark.In(language)
 	}
-	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(l.Title, mark),
-		"{body}", n.Body.In(language), "{time}", l.At.Format("01-02 15:04"), "{link}", l.Link)
-	l.Text = mark + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
-	return l
+	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, mark),
+		"{body}", n.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
+	msg.Text = mark + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
+	return msg
 }

@@ -21,9 +21,9 @@ const (
 	maxAttemptsWithTitle = 3
 )
 
-// postsMax gives, for each priority, the number of posts of any priority in a window at which a message must wait. A
+// postLimitByPriority gives, for each priority, the number of posts of any priority in a window at which a message must wait. A
 // robot accepts 20.
-var postsMax = [...]int{18, 14, 10}
+var postLimitByPriority = [...]int{18, 14, 10}
 
 // pacer keeps the posts to one chat robot below its rate limit. It is owned by Run, or by the sending goroutine while
 // the robot's queue is busy.
@@ -55,15 +55,15 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 	})
 	p := &pacer{}
 	now := time.Now()
-	summaries := map[int64]bool{}
+	countedSummaries := map[int64]bool{}
 	for _, n := range notices {
 		for _, d := range n.deliveries {
 			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
 				continue
 			}
 			// Times are derived from now, so that they are monotonic and a change of the clock does not move them.
-			if d.State == Accepted && (!d.Summary || !summaries[d.At.UnixNano()]) {
-				summaries[d.At.UnixNano()] = summaries[d.At.UnixNano()] || d.Summary
+			if d.State == Accepted && (!d.Summary || !countedSummaries[d.At.UnixNano()]) {
+				countedSummaries[d.At.UnixNano()] = countedSummaries[d.At.UnixNano()] || d.Summary
 				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
 			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) &&
 				d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
@@ -84,14 +84,14 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	}
 	p.posts = slices.DeleteFunc(p.posts, func(at time.Time) bool { return now.Sub(at) >= paceWindow })
 	first := deliveries[0].notice
-	postsLeft := postsMax[priority(first)] - len(p.posts)
+	postsLeft := postLimitByPriority[priority(first)] - len(p.posts)
 	if postsLeft <= 0 {
 		return batch{retryAt: p.posts[-postsLeft].Add(paceWindow)}
 	}
 	deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool {
 		return priority(e.notice) != priority(first)
 	})
-	urgent := priority(first) < len(postsMax)-1
+	urgent := priority(first) < len(postLimitByPriority)-1
 	if len(deliveries) > postsLeft && postsLeft <= reservedPosts+1 || !urgent && len(deliveries) >= minSummaryBacklog {
 		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
 	}
@@ -101,8 +101,8 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 // post sends the deliveries in one message, unless the robot is cooling down, and stores the result in each.
 func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 	err := fmt.Errorf("%w: the chat bot is temporarily not accepting messages", gateway.ErrRateLimited)
-	held := time.Now().Before(p.resume)
-	if !held {
+	throttled := time.Now().Before(p.resume)
+	if !throttled {
 		err = send()
 		p.posts = append(p.posts, time.Now())
 		if errors.Is(err, gateway.ErrRateLimited) {
@@ -114,7 +114,7 @@ func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 		e := &deliveries[i]
 		e.ended = ended
 		e.err = err
-		e.throttled = held
+		e.throttled = throttled
 		e.summarized = err == nil && len(deliveries) > 1
 		if errors.Is(err, gateway.ErrRateLimited) {
 			e.resume = p.resume
@@ -144,10 +144,10 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	if people.rounds != nil {
 		summary.Rounds[0].People = people.rounds[0].People
 	}
-	const rest = "另有 %d 条，请在平台查看"
+	const remainderFormat = "另有 %d 条，请在平台查看"
 	// digits and line ends
 	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site,
-		dueDelivery{notice: summary}).Text+rest) - 4
+		dueDelivery{notice: summary}).Text+remainderFormat) - 4
 	var lines []string
 	for _, e := range deliveries {
 		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))
@@ -158,7 +158,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		}
 	}
 	if len(lines) < len(deliveries) {
-		lines = append(lines, fmt.Sprintf(rest, len(deliveries)-len(lines)))
+		lines = append(lines, fmt.Sprintf(remainderFormat, len(deliveries)-len(lines)))
 	}
 	summary.Body.ZH = strings.Join(lines, "\n")
 	return s.gatewayMessage(site, dueDelivery{notice: summary})

@@ -134,10 +134,10 @@ func (s *snapshot) startNextRound(n *Notice) {
 		n.State, n.Next = Unanswered, time.Time{}
 		return
 	}
-	r, out := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)
+	r, sendAt := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)
 	r.At = s.now
 	for _, c := range s.channels {
-		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: out}
+		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: sendAt}
 		switch {
 		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
 		case c.IsPerRecipient():
@@ -155,7 +155,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 		if n.Urgent {
 			wait = s.rules.Wait
 		}
-		n.Next = out.Add(time.Duration(wait) * time.Minute)
+		n.Next = sendAt.Add(time.Duration(wait) * time.Minute)
 	}
 }
 

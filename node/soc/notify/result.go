@@ -55,7 +55,7 @@ func (n *Notifier) Preview(m Message) (*Result, error) {
 }
 
 func (s *snapshot) result(notices []*Notice) *Result {
-	out := &Result{}
+	result := &Result{}
 	for _, n := range notices {
 		for _, r := range n.Rounds {
 			if r.At.IsZero() {
@@ -71,15 +71,15 @@ func (s *snapshot) result(notices []*Notice) *Result {
 						continue
 					}
 					a.add(d)
-					if d.State == Waiting && (out.Next.IsZero() || d.At.Before(out.Next)) {
-						out.Next = d.At
+					if d.State == Waiting && (result.Next.IsZero() || d.At.Before(result.Next)) {
+						result.Next = d.At
 					}
 				}
-				out.People = append(out.People, a)
+				result.People = append(result.People, a)
 			}
 		}
 	}
-	return out
+	return result
 }
 
 // canDeliverTo reports whether a delivery can reach a person. A webhook or file passes on the person's phone number or

@@ -102,12 +102,12 @@ func sinceMidnight(clock string) time.Duration {
 func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
-	length, left := (end-sinceMidnight(r.QuietFrom)+day)%day,
+	quietLength, untilEnd := (end-sinceMidnight(r.QuietFrom)+day)%day,
 		(end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
-	if m.Urgent || left == 0 || left > length {
+	if m.Urgent || untilEnd == 0 || untilEnd > quietLength {
 		return now
 	}
-	return now.Truncate(time.Minute).Add(left)
+	return now.Truncate(time.Minute).Add(untilEnd)
 }
 
 func (r *Rules) uses(m *Message, c *Channel) bool {
@@ -132,14 +132,14 @@ func (c Channel) redacted() Channel {
 	if c.Secret != "" {
 		c.Secret = redactionMark
 	}
-	if place, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
-		c.Address = place + "?" + redactionMark
+	if baseURL, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
+		c.Address = baseURL + "?" + redactionMark
 	}
 	return c
 }
 
 // compiled lazily: it takes a megabyte, which an agent must not allocate
-var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) })
+var channelNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) })
 
 // SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
 // otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
@@ -150,7 +150,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	switch {
 	case err != nil:
 		return err
-	case !channelName().MatchString(c.ID):
+	case !channelNamePattern().MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
 	case old != nil && old.redacted().Gateway == c.Gateway:
 		c.Gateway = old.Gateway
@@ -205,7 +205,7 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 	recent, err := n.Notices(func(notice *Notice) bool { return time.Since(notice.Changed) < 24*time.Hour })
 	list := []ChannelStatus{}
 	for _, c := range channels {
-		counts, last := map[string]int{}, ""
+		counts, lastError := map[string]int{}, ""
 		for _, notice := range slices.Backward(recent) {
 			for _, d := range notice.deliveries {
 				if d.Channel != c.ID {
@@ -213,12 +213,12 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 				}
 				counts[d.State]++
 				if d.Tries > 0 {
-					last = d.Error
+					lastError = d.Error
 				}
 			}
 		}
 		list = append(list, ChannelStatus{
-			c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked],
+			c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], lastError, counts[Unchecked],
 		})
 	}
 	return list, err
