@@ -31,7 +31,7 @@ type dueDelivery struct {
 	ended      time.Time
 	err        error
 	summarized bool      // sent as part of a summary
-	throttled  bool      // not attempted, because the robot is cooling down
+	throttled  bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
 	resume     time.Time // end of the cooldown
 }
 
@@ -49,9 +49,11 @@ type pendingWork struct {
 	next        time.Time
 }
 
+// findPendingWork collects the escalations and deliveries that are due at now.
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
-	// at most a minute, because the clock may be changed
+	// Check again within a minute at most, because the wall clock may be changed.
 	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
+	// due reports whether at has passed. If not, it sets work.next to at when that is sooner.
 	due := func(at time.Time) bool {
 		if at.After(now) && at.Before(work.next) {
 			work.next = at
@@ -87,7 +89,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if len(notices) == 0 && len(busy) == 0 { // an idle node need not read its plan
+		if len(notices) == 0 && len(busy) == 0 { // an idle node need not load its emergency plan and other settings
 			select {
 			case <-ctx.Done():
 				return nil
@@ -135,6 +137,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 	}
 }
 
+// escalate starts the next round of each given notice that is still unconfirmed after its deadline.
 func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) error {
 	return n.updateNotices(ctx, "called on", ids, func(notice *Notice) bool {
 		if notice.State != Calling || notice.Next.After(s.now) {
@@ -178,6 +181,7 @@ func (c *Channel) isClosedTo(dd dueDelivery) bool { return c == nil || c.Off && 
 func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
 	slices.SortFunc(deliveries, compareByPriority)
 	switch {
+	// Deliveries to a closed channel go first, in batches of their own. They fail without being sent.
 	case slices.ContainsFunc(deliveries, c.isClosedTo):
 		deliveries = slices.DeleteFunc(deliveries, func(dd dueDelivery) bool { return !c.isClosedTo(dd) })
 	case c.IsRobot():
@@ -261,8 +265,10 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	d.State = Failed
 	d.Error = fmt.Sprintf("%.160s", dd.err)
 	switch {
+	// The delivery was never attempted and has been dropped in the meantime, so it keeps that state.
 	case dd.throttled && state != Waiting:
 		d.State, d.Error = state, ""
+	// The delivery stays Failed if it was dropped, has used all its attempts, or got a permanent error.
 	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
 	case !dd.resume.IsZero():
 		d.State = Waiting

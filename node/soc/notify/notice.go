@@ -24,7 +24,9 @@ func (t Text) In(language string) string {
 	return cmp.Or(t.ZH, t.EN)
 }
 
-// Address identifies the addressee of a message by one of its fields.
+// Address identifies the addressee of a message by one of its fields. Role is the English name of a role in the
+// emergency plan, and addresses every person and unit that holds it. Post is a position on the duty roster, and
+// addresses its current holder.
 type Address struct {
 	Role    string `json:"role,omitempty" maxLength:"128" doc:"of the plan, by its English name: each person and each unit that holds it"`
 	Unit    string `json:"unit,omitempty" maxLength:"64"`
@@ -33,7 +35,8 @@ type Address struct {
 	Post    string `json:"post,omitempty" enum:",leader,officer,analyst,backup" doc:"who has it now"`
 }
 
-// Kinds of messages besides those that are named after a kind of case.
+// These are the kinds of messages that do not concern a case. The others, such as "incident" and "ticket", are named
+// after the kind of case.
 const (
 	KindAlert = "alert"
 	KindClock = "clock"
@@ -47,17 +50,21 @@ func Kinds() []string {
 
 // Message is a notification to send.
 type Message struct {
-	Key     string    `json:"key" doc:"a message is taken once by it"`
-	Kind    string    `json:"kind"`
-	To      []Address `json:"-"`
-	Only    string    `json:"only,omitempty" doc:"the one channel that a test goes through"`
-	Title   Text      `json:"title"`
-	Body    Text      `json:"body"`
-	Link    string    `json:"link,omitempty" doc:"a page of the console"`
-	Urgent  bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
-	Confirm bool      `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
-	Drill   bool      `json:"drill,omitempty"`
-	Via     []string  `json:"via,omitempty" doc:"the ways that the plan's rule for it names; rules that the site has saved come first"`
+	// Key deduplicates messages: Send ignores a message whose key it has already accepted.
+	Key    string    `json:"key" doc:"a message is taken once by it"`
+	Kind   string    `json:"kind"`
+	To     []Address `json:"-"`
+	Only   string    `json:"only,omitempty" doc:"the one channel that a test goes through"`
+	Title  Text      `json:"title"`
+	Body   Text      `json:"body"`
+	Link   string    `json:"link,omitempty" doc:"a page of the console"`
+	Urgent bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
+	// Confirm makes the notice escalate to the next round until someone confirms it.
+	Confirm bool `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
+	Drill   bool `json:"drill,omitempty"`
+	// Via lists the delivery methods that the emergency plan prescribes for this message. It is ignored if the site has
+	// saved its own Rules.
+	Via []string `json:"via,omitempty" doc:"the ways that the plan's rule for it names; rules that the site has saved come first"`
 }
 
 // States of a notice.
@@ -73,8 +80,10 @@ const (
 type Notice struct {
 	docstore.Head
 	Message
-	At     time.Time `json:"at"`
-	For    Address   `json:"for"`
+	At  time.Time `json:"at"`
+	For Address   `json:"for"`
+	// Copy is set on every notice of a message but the first. Shared channels (chat robots, webhooks and files) get
+	// only the first.
 	Copy   bool      `json:"copy,omitempty" doc:"not the first notice of its message: robots, webhooks and files have had that one"`
 	State  string    `json:"state" enum:"told,calling,confirmed,unanswered,nobody"`
 	Rounds []Round   `json:"rounds"`
@@ -89,7 +98,8 @@ type Answer struct {
 	Note string    `json:"note,omitempty"`
 }
 
-// Round is one step of a notice's escalation: the people who are notified at the same time.
+// Round is one step of a notice's escalation: the people who are notified at the same time. As is the capacity in which
+// they are notified. At is the time at which the round started, and is zero until then.
 type Round struct {
 	As         string      `json:"as,omitempty" doc:"a post, or deputy, or head of the unit"`
 	At         time.Time   `json:"at,omitzero" doc:"none: it has not come to them"`
@@ -114,7 +124,7 @@ const (
 	Dropped   = "dropped" // the notice was confirmed first
 )
 
-// Delivery is a notice on one channel.
+// Delivery is a notice on one channel. Person is empty if a single message serves all the recipients of the round.
 type Delivery struct {
 	Channel string    `json:"channel"`
 	Kind    string    `json:"kind"`

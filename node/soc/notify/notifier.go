@@ -138,6 +138,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	})
 }
 
+// storeNotices commits new notices, and evicts the oldest ones if the total would exceed noticesMax.
 func (n *Notifier) storeNotices(ctx context.Context, fresh []*Notice) error {
 	present, err := n.notices.All()
 	if err != nil {
@@ -192,6 +193,7 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 			case p.rounds == nil:
 				n.State = NoRecipient
 				n.Rounds = []Round{{}}
+			// Skip a party if earlier notices already reach everyone in its first round.
 			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
 				continue
 			case !m.Confirm:

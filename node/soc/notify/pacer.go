@@ -21,8 +21,8 @@ const (
 	maxAttemptsWithTitle = 3
 )
 
-// postLimitByPriority gives, for each priority, the number of posts of any priority in a window at which a message must wait. A
-// robot accepts 20.
+// postLimitByPriority is indexed by priority. A message must wait once the window holds this many posts of any
+// priority, which keeps room for more urgent messages. A robot accepts 20 posts a minute.
 var postLimitByPriority = [...]int{18, 14, 10}
 
 // pacer keeps the posts to one chat robot below its rate limit. It is owned by Run, or by the sending goroutine while
@@ -61,10 +61,12 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
 				continue
 			}
-			// Times are derived from now, so that they are monotonic and a change of the clock does not move them.
+			// Times are derived from now, so that they are monotonic and a change of the clock does not move them. The
+			// deliveries of one summary share a timestamp and count as one post.
 			if d.State == Accepted && (!d.Summary || !countedSummaries[d.At.UnixNano()]) {
 				countedSummaries[d.At.UnixNano()] = countedSummaries[d.At.UnixNano()] || d.Summary
 				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
+				// Otherwise, a rate-limited delivery restores the cooldown, unless the channel has been edited since.
 			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) &&
 				d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
 				p.resume = now.Add(min(d.At.Sub(now), c.Cooldown()+paceMargin))
@@ -79,6 +81,7 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 // next selects the content of the next post from deliveries, which must be sorted by priority.
 func (p *pacer) next(deliveries []dueDelivery) batch {
 	now := time.Now()
+	// During a cooldown, post sends nothing and marks the whole batch as throttled.
 	if now.Before(p.resume) {
 		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
 	}
@@ -86,12 +89,14 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	first := deliveries[0].notice
 	postsLeft := postLimitByPriority[priority(first)] - len(p.posts)
 	if postsLeft <= 0 {
+		// Wait until enough of the oldest posts have left the window to free one slot.
 		return batch{retryAt: p.posts[-postsLeft].Add(paceWindow)}
 	}
 	deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool {
 		return priority(e.notice) != priority(first)
 	})
 	urgent := priority(first) < len(postLimitByPriority)-1
+	// Send one summary if the backlog exceeds the few posts that are left, or if many non-urgent messages are due.
 	if len(deliveries) > postsLeft && postsLeft <= reservedPosts+1 || !urgent && len(deliveries) >= minSummaryBacklog {
 		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
 	}
@@ -134,6 +139,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	summary.Urgent = first.Urgent
 	summary.Link = "/duty/notices"
 	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(deliveries))
+	// addRound removes duplicates and limits the number of recipients.
 	var people party
 	var everybody []Recipient
 	for _, e := range deliveries {
@@ -145,7 +151,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		summary.Rounds[0].People = people.rounds[0].People
 	}
 	const remainderFormat = "另有 %d 条，请在平台查看"
-	// digits and line ends
+	// The 4 leaves room for the digits of the count and for line ends.
 	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site,
 		dueDelivery{notice: summary}).Text+remainderFormat) - 4
 	var lines []string

@@ -139,6 +139,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 	for _, c := range s.channels {
 		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: sendAt}
 		switch {
+		// Skip channels that the rules or the emergency plan do not select for this message.
 		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
 		case c.IsPerRecipient():
 			for _, who := range r.People {

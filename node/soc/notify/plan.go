@@ -50,7 +50,9 @@ func hasEnabledChannel(kinds []string, channels []*Channel) bool {
 	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
 }
 
-// planAllows reports whether the plan's rule for a message allows the channel.
+// planAllows reports whether the emergency plan's rule for a message (Message.Via) allows the channel. Rules that the
+// site has saved, which have an ID, override the plan. If the plan names only kinds for which no channel is enabled,
+// every channel is allowed.
 func (s *snapshot) planAllows(m *Message, c *Channel) bool {
 	if m.Via == nil || s.rules.ID != "" {
 		return true

@@ -16,7 +16,8 @@ type Result struct {
 	Next   time.Time // time of the next attempt; zero when all deliveries have ended
 }
 
-// Addressee is one recipient with the kinds of channels used for that person, grouped by outcome.
+// Addressee is one recipient with the kinds of channels used for that person, grouped by outcome. Via holds those that
+// accepted the message.
 type Addressee struct {
 	Name                 string
 	Via, Waiting, Failed []string

@@ -19,15 +19,20 @@ import (
 // Rules holds the notification settings of a site.
 type Rules struct {
 	docstore.Head
-	Ways            map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
-	QuietFrom       string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
-	QuietUntil      string              `json:"quiet_until"`
-	Wait            int                 `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
-	NonUrgentWait   int                 `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
-	EscalateMinutes int                 `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
-	Cap             int                 `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
-	Console         string              `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
-	Template        Text                `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
+	Ways       map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
+	QuietFrom  string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
+	QuietUntil string              `json:"quiet_until"`
+	// Wait is the number of minutes to wait for the confirmation of an urgent notice before the next round starts.
+	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
+	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
+	// EscalateMinutes is the time that each lower tier of sites has to take a critical alert before this site is
+	// notified.
+	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
+	// Cap is the number of alerts of one level that are sent individually in ten minutes. The rest are combined into
+	// one message.
+	Cap      int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
+	Console  string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
+	Template Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
 }
 
 const rulesID = "rules"
@@ -110,6 +115,8 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	return now.Truncate(time.Minute).Add(untilEnd)
 }
 
+// uses reports whether the rules send m through c. A test message uses only the channel that it names, even a disabled
+// one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
 	ways, ok := r.Ways[m.Kind]
 	if !ok {
@@ -138,7 +145,7 @@ func (c Channel) redacted() Channel {
 	return c
 }
 
-// compiled lazily: it takes a megabyte, which an agent must not allocate
+// channelNamePattern is compiled lazily, because it takes a megabyte that the host agent must not allocate.
 var channelNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) })
 
 // SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
