@@ -112,28 +112,28 @@ func (g *Gateway) Check() error {
 }
 
 // Send returns nil if the gateway reports that it accepted the message. That does not prove that a person received it.
-func (g *Gateway) Send(ctx context.Context, l Message) error {
+func (g *Gateway) Send(ctx context.Context, msg Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	l.Title = document.EscapeControls(l.Title)
+	msg.Title = document.EscapeControls(msg.Title)
 	// a lone CR is a line end too
-	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text))
+	msg.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(msg.Text))
 	switch g.Kind {
 	case Mail:
-		return g.sendMail(ctx, l)
+		return g.sendMail(ctx, msg)
 	case SMS:
-		return g.sendSMS(ctx, l)
+		return g.sendSMS(ctx, msg)
 	case WeCom, DingTalk:
-		return g.sendRobot(ctx, l)
+		return g.sendRobot(ctx, msg)
 	}
-	body, err := json.Marshal(l)
+	body, err := json.Marshal(msg)
 	if err != nil {
 		return fmt.Errorf("write the email: %w", err)
 	}
 	if g.Kind == File {
-		return durable.WriteFile(filepath.Join(g.Address, l.ID+".json"), append(body, '\n'), 0o640)
+		return durable.WriteFile(filepath.Join(g.Address, msg.ID+".json"), append(body, '\n'), 0o640)
 	}
-	return g.sendWebhook(ctx, l.ID, body)
+	return g.sendWebhook(ctx, msg.ID, body)
 }
 
 func (g *Gateway) tlsConfig(host string) *tls.Config {

@@ -37,12 +37,12 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 		MaxHeaderBytes: maxResponseBytes,
 	})
 	// a redirect is rejected by its status code, regardless of its Location
-	answer, err := client.Transport.RoundTrip(r)
+	resp, err := client.Transport.RoundTrip(r)
 	if err != nil {
 		return nil, sanitizeError(err)
 	}
-	defer answer.Body.Close()
-	switch code := answer.StatusCode; {
+	defer resp.Body.Close()
+	switch code := resp.StatusCode; {
 	case code == http.StatusTooManyRequests && g.IsRobot():
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRateLimited, code)
 	case code >= 500 || code == http.StatusTooManyRequests || code == http.StatusRequestTimeout:
@@ -50,7 +50,7 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	case code/100 != 2:
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRefused, code)
 	}
-	body, err = io.ReadAll(io.LimitReader(answer.Body, maxResponseBytes))
+	body, err = io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	if err != nil {
 		return nil, sanitizeError(err)
 	}

@@ -41,11 +41,11 @@ type limitedConn struct {
 
 func (c limitedConn) Read(b []byte) (int, error) { return c.rest.Read(b) }
 
-func (g *Gateway) sendMail(ctx context.Context, l Message) error {
-	if len(l.To) != 1 || !isMailbox(l.To[0].Mail) {
+func (g *Gateway) sendMail(ctx context.Context, msg Message) error {
+	if len(msg.To) != 1 || !isMailbox(msg.To[0].Mail) {
 		return fmt.Errorf("%w: the directory has no mail address", ErrRefused)
 	}
-	step, err := g.submit(ctx, l.To[0].Mail, g.compose(l))
+	step, err := g.submit(ctx, msg.To[0].Mail, g.compose(msg))
 	answer, answered := errors.AsType[*textproto.Error](err)
 	switch {
 	case err == nil:
@@ -172,16 +172,16 @@ func encodeSubject(title string) string {
 	return strings.Join(words, "\r\n ")
 }
 
-func (g *Gateway) compose(l Message) []byte {
+func (g *Gateway) compose(msg Message) []byte {
 	const lineBytes = 57 // 76 in base64
 	_, domain, _ := strings.Cut(g.From, "@")
 	var b bytes.Buffer
 	for _, header := range [][2]string{
 		{"From", g.From},
-		{"To", l.To[0].Mail},
-		{"Subject", encodeSubject(l.Title)},
-		{"Date", l.At.Format(time.RFC1123Z)},
-		{"Message-ID", "<" + l.ID + "@" + domain + ">"},
+		{"To", msg.To[0].Mail},
+		{"Subject", encodeSubject(msg.Title)},
+		{"Date", msg.At.Format(time.RFC1123Z)},
+		{"Message-ID", "<" + msg.ID + "@" + domain + ">"},
 		{"Auto-Submitted", "auto-generated"},
 		{"MIME-Version", "1.0"},
 		{"Content-Type", "text/plain; charset=utf-8"},
@@ -191,7 +191,7 @@ func (g *Gateway) compose(l Message) []byte {
 	}
 	b.WriteString("\r\n")
 	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n",
-		"\r\n").Replace(l.Text)), lineBytes) {
+		"\r\n").Replace(msg.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	return b.Bytes()

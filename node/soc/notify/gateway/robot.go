@@ -36,15 +36,15 @@ func (g *Gateway) Cooldown() time.Duration {
 }
 
 // sendRobot posts plain text to a group chat and mentions the recipients.
-func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
+func (g *Gateway) sendRobot(ctx context.Context, msg Message) error {
 	phones := []string{}
-	for _, c := range l.To {
+	for _, c := range msg.To {
 		if number := domesticNumber(c.Phone); number != "" && !slices.Contains(phones, number) {
 			phones = append(phones, number)
 		}
 	}
 	// These characters create links and mentions even in plain text.
-	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", MaxRobotRunes, l.Text))
+	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", MaxRobotRunes, msg.Text))
 	text := map[string]any{"content": content}
 	message := map[string]any{"msgtype": "text", "text": text}
 	address := g.Address

@@ -74,18 +74,18 @@ func escapeJSON(text string) string {
 	return string(quoted[1 : len(quoted)-1])
 }
 
-func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
-	if len(l.To) != 1 || l.To[0].Phone == "" {
+func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
+	if len(msg.To) != 1 || msg.To[0].Phone == "" {
 		return fmt.Errorf("%w: the directory has no telephone number", ErrRefused)
 	}
-	number := plainNumber(l.To[0].Phone)
-	text := fmt.Sprintf("%.*s", maxSMSRunes, l.Text)
+	number := plainNumber(msg.To[0].Phone)
+	text := fmt.Sprintf("%.*s", maxSMSRunes, msg.Text)
 	if g.Protocol == MAS {
 		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
 	// one pass, so that {secret} in the message text is not expanded
 	fill := func(template string, escape func(string) string) string {
-		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID),
+		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(msg.ID),
 			"{secret}", escape(g.Secret)).Replace(template)
 	}
 	body := strings.TrimSpace(g.Body)
@@ -104,8 +104,8 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 		header.Set("Authorization", "Bearer "+g.Secret)
 	}
 	address := g.Address
-	if place, query, ok := strings.Cut(address, "?"); ok {
-		address = place + "?" + fill(query, url.QueryEscape)
+	if baseURL, query, ok := strings.Cut(address, "?"); ok {
+		address = baseURL + "?" + fill(query, url.QueryEscape)
 	}
 	switch answer, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
 	case err != nil:
@@ -136,8 +136,8 @@ func containsWhole(text, part string) bool {
 			break
 		}
 		at += skip
-		before := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
-		if after := digit(part, len(part)-1) && digit(text, at+len(part)); !before && !after {
+		continuesBefore := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
+		if continuesAfter := digit(part, len(part)-1) && digit(text, at+len(part)); !continuesBefore && !continuesAfter {
 			return true
 		}
 	}
