@@ -45,10 +45,12 @@ type Gateway struct {
 	From    string `json:"from,omitempty" maxLength:"128" doc:"mail: the sender"`
 	User    string `json:"user,omitempty" maxLength:"128" doc:"mail, sms: logs in with the secret"`
 	Secret  string `json:"secret,omitempty" maxLength:"512" doc:"password, token or signing key; never shown again"`
-	Body    string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
-	Expect  string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
-	Roots   string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
-	Local   bool   `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
+	// Body is the request template of an SMS gateway. If it is empty, the request is a GET and the placeholders are in
+	// the query of Address.
+	Body   string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
+	Expect string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
+	Roots  string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
+	Local  bool   `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
 
 	Protocol string `json:"protocol,omitempty" enum:",mas" doc:"sms: mas is China Mobile's cloud MAS, with user as apId and secret as secretKey; none: the template in body"`
 	Company  string `json:"company,omitempty" maxLength:"128" doc:"mas: ecName"`
@@ -116,7 +118,7 @@ func (g *Gateway) Send(ctx context.Context, msg Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	msg.Title = document.EscapeControls(msg.Title)
-	// a lone CR is a line end too
+	// Convert a lone CR to LF, and leave CRLF as it is.
 	msg.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(msg.Text))
 	switch g.Kind {
 	case Mail:

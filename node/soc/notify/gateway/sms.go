@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// MAS is the protocol of China Mobile's cloud MAS.
+	// MAS is the protocol of China Mobile's cloud MAS, an SMS gateway service.
 	MAS = "mas"
 	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not mistake a rejection for
 	// a success.
@@ -35,6 +35,7 @@ func (g *Gateway) checkSMS(query string) error {
 	switch {
 	case g.Protocol == MAS && (g.Company == "" || g.User == "" || g.Secret == "" || g.Sign == ""):
 		return errors.New("a MAS gateway needs company (ecName), user (apId), secret (secretKey) and sign")
+	// A MAS gateway with all of its credentials needs no further checks.
 	case g.Protocol == MAS:
 	case g.Protocol != "":
 		return fmt.Errorf("the protocol is %.20q: want %s, or none for a template", g.Protocol, MAS)
