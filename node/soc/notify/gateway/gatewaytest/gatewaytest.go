@@ -1,5 +1,5 @@
-// Package gatewaytest runs real servers on loopback for tests of notification. Those for mail, robots and MAS enforce
-// their services' documented rules.
+// Package gatewaytest runs real servers on loopback for tests of notification. The servers for mail, chat robots (WeCom
+// and DingTalk) and MAS (China Mobile's SMS gateway) enforce their services' documented rules.
 package gatewaytest
 
 import (
@@ -41,6 +41,8 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 	s := newServer(gateway.Gateway{Kind: kind, Body: `{"to":"{phone}","text":"{text}"}`, Expect: "OK"})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if code := s.Refuse.Load(); code != 0 {
+			// Redirect writes any status code. It adds a Location header, so that tests can also refuse with a 3xx
+			// code.
 			http.Redirect(w, r, "/elsewhere", int(code))
 			return
 		}

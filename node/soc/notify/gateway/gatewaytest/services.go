@@ -30,7 +30,8 @@ type Limit struct {
 	bannedUntil time.Time
 }
 
-// Admit counts a message, and returns the robot's errcode.
+// Admit counts a message and returns the robot's errcode: 0 if the message is accepted, 45009 over WeCom's limit,
+// 130101 over DingTalk's limit, and 410100 during the ban that follows.
 func (l *Limit) Admit() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
