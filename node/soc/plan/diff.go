@@ -25,8 +25,8 @@ func (c Change) String() string {
 
 // Diff returns the differences between two plans, regardless of formatting. Rules are matched by their ids.
 func Diff(old, changed *Plan) []Change {
-	a := old.flatLines()
-	b := changed.flatLines()
+	a := old.flattened()
+	b := changed.flattened()
 	oldValues := a.values()
 	newValues := b.values()
 	var all []Change
@@ -43,21 +43,21 @@ func Diff(old, changed *Plan) []Change {
 	return all
 }
 
-type line struct{ where, value string }
+type pathValue struct{ where, value string }
 
-type lines []line
+type pathValues []pathValue
 
-func (l lines) values() map[string]string {
-	at := make(map[string]string, len(l))
-	for _, o := range slices.Backward(l) {
+func (v pathValues) values() map[string]string {
+	at := make(map[string]string, len(v))
+	for _, o := range slices.Backward(v) {
 		at[o.where] = o.value
 	}
 	return at
 }
 
-// flatLines flattens the plan into pairs of path and value.
-func (p *Plan) flatLines() lines {
-	var all lines
+// flattened flattens the plan into pairs of path and value.
+func (p *Plan) flattened() pathValues {
+	var all pathValues
 	for _, m := range p.root.keys {
 		if !slices.Contains([]string{"take", "drop", "based_on"}, m.key.text) {
 			all = flatten(all, stripEnglishName(m.key.text), m.value)
@@ -72,7 +72,7 @@ func stripEnglishName(text string) string {
 	return strings.TrimSpace(zh)
 }
 
-func flatten(all lines, where string, n *node) lines {
+func flatten(all pathValues, where string, n *node) pathValues {
 	switch {
 	case n.isMap:
 		for _, m := range n.keys {
@@ -94,7 +94,7 @@ func flatten(all lines, where string, n *node) lines {
 			values = append(values, stripEnglishName(i.text))
 		}
 		if len(values) > 0 {
-			all = append(all, line{where, strings.Join(values, ", ")})
+			all = append(all, pathValue{where, strings.Join(values, ", ")})
 		}
 	}
 	return all
@@ -113,8 +113,8 @@ func omitsDataKindCondition(mine map[string]string, where string) bool {
 // limits that it lists under tighten must not be longer.
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
-	mine := p.flatLines().values()
-	theirs := parent.flatLines()
+	mine := p.flattened().values()
+	theirs := parent.flattened()
 	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {

@@ -72,44 +72,44 @@ func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyR
 }
 
 func (r *reader) notify(n *node) {
-	own := &reader{plan: r.plan}
+	chapterReader := &reader{plan: r.plan}
 	out := &r.plan.Notify
-	own.object(n, "notify", []handler{
-		{"channels", func(n *node) { out.Channels = own.choices(n, notifyChannels) }},
+	chapterReader.readMap(n, "notify", []handler{
+		{"channels", func(n *node) { out.Channels = chapterReader.choices(n, notifyChannels) }},
 		{"rules", func(n *node) {
 			for _, rule := range expandRows(n) {
-				out.Rules = append(out.Rules, own.notifyRule(rule))
+				out.Rules = append(out.Rules, chapterReader.notifyRule(rule))
 			}
 		}},
 		{"unanswered", func(n *node) {
-			own.object(n, "unanswered", append(own.source(n, &Source{}), []handler{
-				{"ring", func(n *node) { out.Ring = own.duration(n) }},
-				{"then", func(n *node) { out.Then = dutyPosts(own.choices(n, notifyPosts)) }},
+			chapterReader.readMap(n, "unanswered", append(chapterReader.source(n, &Source{}), []handler{
+				{"ring", func(n *node) { out.Ring = chapterReader.duration(n) }},
+				{"then", func(n *node) { out.Then = dutyPosts(chapterReader.choices(n, notifyPosts)) }},
 			}...))
 		}},
 		{"quiet", func(n *node) {
-			own.object(n, "quiet", []handler{
-				{"from", func(n *node) { out.QuietFrom = own.timeOfDay(n) }},
-				{"until", func(n *node) { out.QuietUntil = own.timeOfDay(n) }},
+			chapterReader.readMap(n, "quiet", []handler{
+				{"from", func(n *node) { out.QuietFrom = chapterReader.timeOfDay(n) }},
+				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
-					out.ClocksBreakQuiet = slices.Contains(own.choices(n,
+					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n,
 						[]Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
 				}},
 			})
-			own.requireKeys(n, "quiet", "from", "until")
+			chapterReader.requireKeys(n, "quiet", "from", "until")
 		}},
-		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(own.role(n)) }},
-		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(own.role(n)) }},
+		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(chapterReader.roleList(n)) }},
+		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(chapterReader.roleList(n)) }},
 	})
 	// A plan may inherit this chapter without the roles that it names, so problems in inherited text are dropped.
-	out.Problems = slices.DeleteFunc(sortProblems(own.problems), func(p Problem) bool {
+	out.Problems = slices.DeleteFunc(sortProblems(chapterReader.problems), func(p Problem) bool {
 		return p.File != r.plan.root.file
 	})
 }
 
 func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	before := len(r.problems)
-	r.object(n, "a rule of notify", append(r.source(n, &rule.Source), []handler{
+	r.readMap(n, "a rule of notify", append(r.source(n, &rule.Source), []handler{
 		{"id", func(*node) {}},
 		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
 		{"severity", func(n *node) {

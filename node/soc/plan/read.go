@@ -32,7 +32,7 @@ func Read(file string, text []byte, resolve Resolver) (*Plan, error) {
 	if err := r.inherit(resolve); err != nil {
 		return nil, err
 	}
-	r.object(r.plan.root, "the plan", r.chapters())
+	r.readMap(r.plan.root, "the plan", r.chapters())
 	r.requireKeys(r.plan.root, "the plan", "id", "plan", "roles", "events", "levels", "clocks")
 	if len(r.problems) == 0 {
 		r.check()
@@ -76,7 +76,7 @@ func (r *reader) chapters() []handler {
 		{"events", r.events},
 		{"words", r.vocabulary},
 		{"at_once", func(n *node) {
-			r.object(n, "at_once", []handler{
+			r.readMap(n, "at_once", []handler{
 				{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore},
 			})
 		}},
@@ -107,8 +107,8 @@ func (r *reader) addProblem(n *node, format string, args ...any) {
 	r.problems = append(r.problems, n.problem(format, args...))
 }
 
-// object reads the members of a map, each by its handler.
-func (r *reader) object(n *node, what string, known []handler) {
+// readMap reads the members of a map, each by its handler.
+func (r *reader) readMap(n *node, what string, known []handler) {
 	if n == nil || n.isScalar && n.text == "" {
 		return
 	}
@@ -262,8 +262,8 @@ func (r *reader) roles(n *node) {
 	}
 }
 
-// role reads a list of roles that the plan defines, and returns their English names.
-func (r *reader) role(n *node) []string {
+// roleList reads a list of roles that the plan defines, and returns their English names.
+func (r *reader) roleList(n *node) []string {
 	var all []string
 	for _, i := range n.items() {
 		name, ok := r.plan.Role(r.text(i))

@@ -106,32 +106,32 @@ type rulesReader struct {
 }
 
 func (r *reader) readRules(n *node) *rulesReader {
-	x := &rulesReader{reader: r}
-	g := &x.rules
-	r.object(n, "rules", []handler{
-		{"key", func(n *node) { g.Key = x.fields(n) }},
-		{"required", func(n *node) { g.Required = x.fields(n) }},
-		{"checklist", func(n *node) { g.Checklist = x.fields(n) }},
-		{"columns", func(n *node) { x.pairs(n, x.column) }},
+	rr := &rulesReader{reader: r}
+	rules := &rr.rules
+	r.readMap(n, "rules", []handler{
+		{"key", func(n *node) { rules.Key = rr.fields(n) }},
+		{"required", func(n *node) { rules.Required = rr.fields(n) }},
+		{"checklist", func(n *node) { rules.Checklist = rr.fields(n) }},
+		{"columns", func(n *node) { rr.pairs(n, rr.column) }},
 		{"suggest", func(n *node) {
-			x.pairs(n, func(field string, n *node) {
-				g.Columns = append(g.Columns, Column{Field: field, Kind: ColumnSuggested, Values: r.texts(n)})
+			rr.pairs(n, func(field string, n *node) {
+				rules.Columns = append(rules.Columns, Column{Field: field, Kind: ColumnSuggested, Values: r.texts(n)})
 			})
 		}},
-		{"deadlines", x.deadlines},
-		{"approve", x.approve},
-		{"sums", x.sums},
-		{"escalate", x.escalate},
-		{"attach", x.attach},
+		{"deadlines", rr.deadlines},
+		{"approve", rr.approve},
+		{"sums", rr.sums},
+		{"escalate", rr.escalate},
+		{"attach", rr.attach},
 		{"units", func(n *node) {
-			g.Units = x.fields(n)
-			if g.UnitField() == "" || len(g.Key) > 0 {
+			rules.Units = rr.fields(n)
+			if rules.UnitField() == "" || len(rules.Key) > 0 {
 				r.addProblem(n, "a register that units write into wants a column of the kind 单位, and no key")
 			}
 		}},
-		{"files_plan", func(n *node) { g.FilesPlan = r.boolean(n) }},
+		{"files_plan", func(n *node) { rules.FilesPlan = r.boolean(n) }},
 	})
-	return x
+	return rr
 }
 
 func (r *rulesReader) field(n *node) string {
@@ -196,7 +196,7 @@ func (r *rulesReader) numericSpan(n *node) Span {
 func (r *rulesReader) deadlines(n *node) {
 	for _, rule := range n.items() {
 		var d Deadline
-		r.object(rule, "deadlines", []handler{
+		r.readMap(rule, "deadlines", []handler{
 			{"after", func(n *node) { d.After = r.typedField(n, ColumnDate, "日期") }},
 			{"fill", func(n *node) { d.Fill = r.field(n) }},
 			{"within", func(n *node) { d.Within = r.numericSpan(n) }},
@@ -213,20 +213,20 @@ func (r *rulesReader) approve(n *node) {
 	}
 	r.rules.Approval = true
 	for _, rule := range n.items() {
-		var q Requirement
-		r.object(rule, "approve", []handler{
-			{"if", func(n *node) { q.If = r.match(n) }},
-			{"is", func(n *node) { q.Is = r.match(n) }},
-			{"filled", func(n *node) { q.Filled = r.fields(n) }},
+		var requirement Requirement
+		r.readMap(rule, "approve", []handler{
+			{"if", func(n *node) { requirement.If = r.match(n) }},
+			{"is", func(n *node) { requirement.Is = r.match(n) }},
+			{"filled", func(n *node) { requirement.Filled = r.fields(n) }},
 		})
-		r.rules.Needs = append(r.rules.Needs, q)
+		r.rules.Needs = append(r.rules.Needs, requirement)
 	}
 }
 
 func (r *rulesReader) sums(n *node) {
 	for _, rule := range n.items() {
 		var s Sum
-		r.object(rule, "sums", []handler{
+		r.readMap(rule, "sums", []handler{
 			{"by", func(n *node) { s.By = r.field(n) }},
 			{"of", func(n *node) { s.Of = r.typedField(n, ColumnNumber, "数") }},
 			{"above", func(n *node) { s.Above = r.intBetween(n, 1, 1_000_000_000); r.requireKeys(rule, "sums", "of") }},
@@ -239,7 +239,7 @@ func (r *rulesReader) sums(n *node) {
 func (r *rulesReader) escalate(n *node) {
 	for _, rule := range n.items() {
 		var e Escalation
-		r.object(rule, "escalate", []handler{
+		r.readMap(rule, "escalate", []handler{
 			{"name", func(n *node) { e.Name = r.text(n) }},
 			{"every", func(n *node) { e.Every = r.numericSpan(n) }},
 			{"to", func(n *node) { e.To = r.texts(n) }},
@@ -262,7 +262,7 @@ func (r *rulesReader) attach(n *node) {
 	}
 	for _, rule := range n.items() {
 		var a Attachment
-		r.object(rule, "attach", []handler{
+		r.readMap(rule, "attach", []handler{
 			{"to", func(n *node) {
 				for _, i := range n.items() {
 					a.To = append(a.To, r.choice(i, reports...))
@@ -276,8 +276,8 @@ func (r *rulesReader) attach(n *node) {
 }
 
 // unknownFields returns the references to fields that the register does not have.
-func (r *rulesReader) unknownFields(g *RecordList) []*node {
-	return slices.DeleteFunc(slices.Clone(r.fieldRefs), func(n *node) bool { return slices.Contains(g.Fields, n.text) })
+func (r *rulesReader) unknownFields(register *RecordList) []*node {
+	return slices.DeleteFunc(slices.Clone(r.fieldRefs), func(n *node) bool { return slices.Contains(register.Fields, n.text) })
 }
 
 // builtinRules returns the rules of the shipped registers, by id. They are kept outside the plan's text, which is sent
@@ -305,20 +305,20 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 })
 
 // recordRules gives a register its own rules, or else the built-in ones of its id if it has their fields.
-func (r *reader) recordRules(rule *node, g *RecordList) {
+func (r *reader) recordRules(rule *node, register *RecordList) {
 	if own := rule.get("rules"); own != nil {
-		x := r.readRules(own)
-		for _, n := range x.unknownFields(g) {
+		rr := r.readRules(own)
+		for _, n := range rr.unknownFields(register) {
 			r.addProblem(n, "%s is none of the register's fields", n.text)
 		}
-		g.RecordRules = x.rules
+		register.RecordRules = rr.rules
 		return
 	}
 	all, err := builtinRules()
 	if err != nil {
 		r.addProblem(rule, "%v", err)
 	}
-	if x := all[g.ID]; x != nil && len(x.unknownFields(g)) == 0 {
-		g.RecordRules = x.rules
+	if rr := all[register.ID]; rr != nil && len(rr.unknownFields(register)) == 0 {
+		register.RecordRules = rr.rules
 	}
 }

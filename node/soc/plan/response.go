@@ -98,7 +98,7 @@ func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 
 func (r *reader) act(rule *node, a *Act, more []handler) {
 	a.Most = 30
-	r.object(rule, "an act", append(more, []handler{
+	r.readMap(rule, "an act", append(more, []handler{
 		{"do", func(n *node) {
 			a.Do = r.choice(n, Word{"封禁", Block}, Word{"隔离", Isolate})
 			a.Whom = map[string]string{Block: Attacker, Isolate: Target}[a.Do]
@@ -107,7 +107,7 @@ func (r *reader) act(rule *node, a *Act, more []handler) {
 		{"for", func(n *node) { a.For = r.duration(n) }},
 		{"on", func(n *node) { a.On = r.texts(n) }},
 		{"approve", func(n *node) {
-			for _, name := range r.role(n) {
+			for _, name := range r.roleList(n) {
 				a.Approve = append(a.Approve, Word{r.plan.ChineseName(chapterRole, name), name})
 			}
 		}},
@@ -120,7 +120,7 @@ func (r *reader) act(rule *node, a *Act, more []handler) {
 
 func (r *reader) alerts(n *node) *Alerts {
 	a := &Alerts{}
-	r.object(n, "alert", []handler{
+	r.readMap(n, "alert", []handler{
 		{"level", func(n *node) { a.Level = r.intBetween(n, 1, 4) }},
 		{"count", func(n *node) { a.Count = r.intBetween(n, 1, 1_000_000) }},
 		{"detector", func(n *node) { a.Detectors = r.texts(n) }},

@@ -88,7 +88,7 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 	values := m.value.items()
 	switch c.Key {
 	case "by", "to":
-		c.In = r.role(m.value)
+		c.In = r.roleList(m.value)
 	case "class":
 		for _, i := range values {
 			class, ok := r.plan.Class(r.text(i))
@@ -180,7 +180,7 @@ func (r *reader) classes(n *node) {
 
 func (r *reader) levels(n *node) {
 	l := &r.plan.Levels
-	r.object(n, "levels", []handler{
+	r.readMap(n, "levels", []handler{
 		{"names", func(n *node) {
 			for _, m := range n.keys {
 				l.Names = append(l.Names, LevelName{m.key.text, r.word("level", m.value)})
@@ -217,7 +217,7 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 		var table Table
 		for _, row := range t.get("rows").items() {
 			var out Row
-			r.object(row, "a row", append(r.source(row, &out.Source), []handler{
+			r.readMap(row, "a row", append(r.source(row, &out.Source), []handler{
 				{"level", func(n *node) { out.Level = level(n) }},
 				{"if", func(n *node) { out.If = r.conds(n) }},
 				{"else", func(n *node) { out.Else = r.boolean(n) }},
@@ -236,16 +236,16 @@ func (r *reader) clocks(n *node) []Clock {
 	var all []Clock
 	for _, rule := range expandRows(n) {
 		var c Clock
-		r.object(rule, "a clock", append(r.source(rule, &c.Source), []handler{
+		r.readMap(rule, "a clock", append(r.source(rule, &c.Source), []handler{
 			{"id", func(n *node) { c.ID = r.text(n) }},
 			{"what", func(n *node) { c.What = r.word(chapterClock, n) }},
 			{"after", func(n *node) { c.After = r.patterns(n) }},
 			{"done", func(n *node) { c.Done = r.patterns(n) }},
 			{"until", func(n *node) { c.Until = r.patterns(n) }},
-			{"from", func(n *node) { c.From = r.role(n) }},
-			{"to", func(n *node) { c.To = r.role(n) }},
+			{"from", func(n *node) { c.From = r.roleList(n) }},
+			{"to", func(n *node) { c.To = r.roleList(n) }},
 			{"to_any", func(n *node) {
-				c.To = r.role(n)
+				c.To = r.roleList(n)
 				c.Any = true
 			}},
 			{"via", func(n *node) { c.Via = r.word("via", n).EN }},
@@ -255,17 +255,17 @@ func (r *reader) clocks(n *node) []Clock {
 			{"may", func(n *node) { c.May = r.boolean(n) }},
 			{"remind", func(n *node) { c.Remind = r.span(n) }},
 			{"again", func(n *node) { c.Again = r.span(n) }},
-			{"tell", func(n *node) { c.Tell = r.role(n) }},
+			{"tell", func(n *node) { c.Tell = r.roleList(n) }},
 			{"set_by", func(n *node) { c.SetBy = r.patterns(n) }},
 			{"extend", func(n *node) {
 				c.Extend = &Extend{}
-				r.object(n, "extend", []handler{
+				r.readMap(n, "extend", []handler{
 					{"reason", func(n *node) { c.Extend.Reason = r.boolean(n) }},
-					{"by", func(n *node) { c.Extend.By = r.role(n) }},
+					{"by", func(n *node) { c.Extend.By = r.roleList(n) }},
 				})
 			}},
 			{"pause", func(n *node) {
-				r.object(n, "pause", []handler{
+				r.readMap(n, "pause", []handler{
 					{"from", func(n *node) { c.PauseFrom = r.patterns(n) }},
 					{"until", func(n *node) { c.PauseTo = r.patterns(n) }},
 				})

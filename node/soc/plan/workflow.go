@@ -9,7 +9,7 @@ import (
 func (r *reader) gates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
-		r.object(rule, "a gate", append(r.source(rule, &g.Source), []handler{
+		r.readMap(rule, "a gate", append(r.source(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
 			{"for", func(n *node) { g.For = r.patterns(n) }},
 			{"after", func(n *node) { g.After = r.patterns(n) }},
@@ -21,7 +21,7 @@ func (r *reader) gates(n *node) {
 					g.NeedsAny = append(g.NeedsAny, r.needs(i))
 				}
 			}},
-			{"by", func(n *node) { g.By = r.role(n) }},
+			{"by", func(n *node) { g.By = r.roleList(n) }},
 			{"reason", func(n *node) { g.Reason = r.boolean(n) }},
 			{"say", func(n *node) { g.Say = r.word("say", n) }},
 		}...))
@@ -54,7 +54,7 @@ func (r *reader) needs(n *node) []Need {
 func (r *reader) flow(n *node) {
 	for _, i := range n.items() {
 		var s State
-		r.object(i, "a state", []handler{
+		r.readMap(i, "a state", []handler{
 			{"after", func(n *node) { s.After = r.patterns(n) }},
 			{"state", func(n *node) { s.State = r.word("state", n) }},
 			{"next", func(n *node) { s.Next = r.word("next", n) }},
@@ -69,7 +69,7 @@ func (r *reader) chainSteps(n *node) []Sign {
 	for _, i := range n.items() {
 		for _, m := range i.keys {
 			event := r.event(m.key)
-			for _, who := range r.role(m.value) {
+			for _, who := range r.roleList(m.value) {
 				all = append(all, Sign{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
 			}
 		}
@@ -80,7 +80,7 @@ func (r *reader) chainSteps(n *node) []Sign {
 func (r *reader) chains(n *node) {
 	for _, rule := range expandRows(n) {
 		var c Chain
-		r.object(rule, "a chain", append(r.source(rule, &c.Source), []handler{
+		r.readMap(rule, "a chain", append(r.source(rule, &c.Source), []handler{
 			{"id", func(*node) {}},
 			{"subject", func(n *node) { c.Subject = r.word("subject", n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
@@ -108,7 +108,7 @@ func (r *reader) warning(n *node) {
 		}
 		return all
 	}
-	r.object(n, "warning", []handler{
+	r.readMap(n, "warning", []handler{
 		{"colours", func(n *node) {
 			for _, m := range n.keys {
 				w.Colours = append(w.Colours, Colour{r.word("colour", m.key), r.level(m.value)})
@@ -123,7 +123,7 @@ func (r *reader) warning(n *node) {
 		{"chains", func(n *node) {
 			for _, rule := range expandRows(n) {
 				var c Chain
-				r.object(rule, "a chain of warnings", append(r.source(rule, &c.Source), []handler{
+				r.readMap(rule, "a chain of warnings", append(r.source(rule, &c.Source), []handler{
 					{"colours", func(n *node) { c.Levels = colours(n) }},
 					{"if", func(n *node) { c.If = r.conds(n) }},
 					{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
@@ -147,7 +147,7 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 func (r *reader) tasks(n *node) {
 	for _, rule := range expandRows(n) {
 		var t Task
-		r.object(rule, "a task", append(r.source(rule, &t.Source), []handler{
+		r.readMap(rule, "a task", append(r.source(rule, &t.Source), []handler{
 			{"id", func(*node) {}},
 			{"after", func(n *node) { t.After = r.patterns(n) }},
 			{"until", func(n *node) { t.Until = r.patterns(n) }},
@@ -165,7 +165,7 @@ func (r *reader) tasks(n *node) {
 func (r *reader) procedures(n *node) {
 	for _, rule := range n.items() {
 		var p Procedure
-		r.object(rule, "a procedure", append(r.source(rule, &p.Source), []handler{
+		r.readMap(rule, "a procedure", append(r.source(rule, &p.Source), []handler{
 			{"id", func(n *node) { p.ID = r.text(n) }},
 			{"name", func(n *node) { p.Name = r.word("procedure", n) }},
 			{"if", func(n *node) { p.If = r.conds(n) }},
@@ -205,12 +205,12 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 		For:       []Pattern{{StepDone, []Cond{{Key: "step", In: []string{strconv.Itoa(number)}}}}},
 	}
 	g.Clause = StepClause(p.Clause, number)
-	r.object(n, "a step", []handler{
+	r.readMap(n, "a step", []handler{
 		{"do", func(n *node) { s.Do = r.word("step", n) }},
 		{"for", func(n *node) { g.For = append(g.For, r.patterns(n)...) }},
 		{"act", func(n *node) { s.Act = r.stepAct(n, p, number) }},
 		{"may", func(n *node) { s.May = r.boolean(n) }},
-		{"by", func(n *node) { s.By = r.role(n) }},
+		{"by", func(n *node) { s.By = r.roleList(n) }},
 		{"needs", func(n *node) { g.Needs = r.needs(n) }},
 		{"say", func(n *node) { g.Say = r.word("say", n) }},
 	})
@@ -231,7 +231,7 @@ const StepDone = "step done"
 func (r *reader) forms(n *node) {
 	for _, m := range n.keys {
 		f := Form{Word: r.word(chapterForm, m.key)}
-		r.object(m.value, "a form", append(r.source(m.value, &f.Source), []handler{
+		r.readMap(m.value, "a form", append(r.source(m.value, &f.Source), []handler{
 			{"for", func(n *node) { f.For = r.patterns(n) }},
 			{"fields", func(n *node) {
 				for _, field := range n.keys {
@@ -254,7 +254,7 @@ func (r *reader) approvals(n *node) []Sign {
 			if _, ok := r.plan.Role(m.value.text); !ok && i == 0 {
 				continue
 			}
-			for _, who := range r.role(m.value) {
+			for _, who := range r.roleList(m.value) {
 				all = append(all, Sign{r.word("approval", m.key), who})
 			}
 		}
@@ -264,35 +264,35 @@ func (r *reader) approvals(n *node) []Sign {
 
 func (r *reader) registers(n *node) {
 	for _, rule := range expandRows(n) {
-		var g RecordList
-		r.object(rule, "a register", append(r.source(rule, &g.Source), []handler{
-			{"id", func(n *node) { g.ID = r.text(n) }},
-			{"what", func(n *node) { g.What = r.word(chapterClock, n) }},
-			{"done", func(n *node) { g.Done = r.patterns(n) }},
-			{"from", func(n *node) { g.From = r.role(n) }},
-			{"to", func(n *node) { g.To = r.role(n) }},
-			{"every", func(n *node) { g.Every = r.span(n) }},
+		var register RecordList
+		r.readMap(rule, "a register", append(r.source(rule, &register.Source), []handler{
+			{"id", func(n *node) { register.ID = r.text(n) }},
+			{"what", func(n *node) { register.What = r.word(chapterClock, n) }},
+			{"done", func(n *node) { register.Done = r.patterns(n) }},
+			{"from", func(n *node) { register.From = r.roleList(n) }},
+			{"to", func(n *node) { register.To = r.roleList(n) }},
+			{"every", func(n *node) { register.Every = r.span(n) }},
 			{"each", func(n *node) {
-				g.Each = map[string]Period{"日": EachDay, "月": EachMonth, "年": EachYear}[r.text(n)]
-				if g.Each == "" {
+				register.Each = map[string]Period{"日": EachDay, "月": EachMonth, "年": EachYear}[r.text(n)]
+				if register.Each == "" {
 					r.addProblem(n, "a register is due each 日, 月 or 年")
 				}
 			}},
-			{"before", func(n *node) { g.Before = r.text(n) }},
-			{"during", func(n *node) { g.During = r.word(chapterMode, n).EN }},
-			{"fields", func(n *node) { g.Fields = r.texts(n) }},
-			{"expires", func(n *node) { g.Expires = r.text(n) }},
-			{"lasts", func(n *node) { g.Lasts = r.span(n) }},
-			{"settled", func(n *node) { g.Settled = r.text(n) }},
+			{"before", func(n *node) { register.Before = r.text(n) }},
+			{"during", func(n *node) { register.During = r.word(chapterMode, n).EN }},
+			{"fields", func(n *node) { register.Fields = r.texts(n) }},
+			{"expires", func(n *node) { register.Expires = r.text(n) }},
+			{"lasts", func(n *node) { register.Lasts = r.span(n) }},
+			{"settled", func(n *node) { register.Settled = r.text(n) }},
 			{"rules", func(*node) {}}, // read below, also when absent
 		}...))
 		r.requireKeys(rule, "a register", "id", "what")
-		for _, name := range []string{g.Expires, g.Settled} {
-			if name != "" && !slices.Contains(g.Fields, name) {
+		for _, name := range []string{register.Expires, register.Settled} {
+			if name != "" && !slices.Contains(register.Fields, name) {
 				r.addProblem(rule, "%s is none of the register's fields", name)
 			}
 		}
-		r.recordRules(rule, &g)
-		r.plan.Registers = append(r.plan.Registers, g)
+		r.recordRules(rule, &register)
+		r.plan.Registers = append(r.plan.Registers, register)
 	}
 }
