@@ -76,6 +76,7 @@ func (r *reader) checkTables() {
 	given := map[string]string{}
 	for n := range combinations {
 		for _, a := range domains {
+			// n is a mixed-radix number with one digit for each fact.
 			given[a.key] = a.values[n%len(a.values)]
 			n /= len(a.values)
 		}
@@ -113,6 +114,7 @@ func (r *reader) answerLabel(f Fact, value string) string {
 	return value
 }
 
+// possibleAnswers returns the values to try for a fact. A number is tried only from 0 to 3.
 func (r *reader) possibleAnswers(key string) []string {
 	f, _ := r.plan.Fact(key)
 	switch f.Kind {
@@ -151,6 +153,7 @@ func (c Cond) Holds(given ...string) bool {
 
 // checkCycles finds events that depend on themselves through gates.
 func (r *reader) checkCycles() {
+	// waits maps each event to the events that must precede it. Only unconditional gates count.
 	waits := map[string][]string{}
 	for _, g := range r.plan.Gates {
 		for _, f := range g.For {

@@ -47,6 +47,7 @@ type pathValue struct{ where, value string }
 
 type pathValues []pathValue
 
+// values returns the values by path. If a path occurs twice, its first value wins.
 func (v pathValues) values() map[string]string {
 	at := make(map[string]string, len(v))
 	for _, o := range slices.Backward(v) {
@@ -55,7 +56,7 @@ func (v pathValues) values() map[string]string {
 	return at
 }
 
-// flattened flattens the plan into pairs of path and value.
+// flattened returns the plan as pairs of path and value.
 func (p *Plan) flattened() pathValues {
 	var all pathValues
 	for _, m := range p.root.keys {
@@ -72,6 +73,8 @@ func stripEnglishName(text string) string {
 	return strings.TrimSpace(zh)
 }
 
+// flatten appends the leaves of n, whose path is where, to all. A rule in a list is named by its id, or else by its
+// position. A list of scalars is one leaf.
 func flatten(all pathValues, where string, n *node) pathValues {
 	switch {
 	case n.isMap:

@@ -55,7 +55,8 @@ func mergeNodes(base, own *node, chapter string) *node {
 	case base.isMap && own.isMap:
 		merged.keys = nil
 		for _, m := range base.keys {
-			// else channels and posts could only be added
+			// These settings replace the inherited ones. If they were merged, a plan could add channels and posts but
+			// never remove any.
 			if o := own.get(m.key.text); o != nil && chapter == "notify" && m.key.text != "rules" {
 				m.value = o
 			} else if o != nil {

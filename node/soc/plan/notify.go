@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Notify defines the recipients and channels of notifications. Empty fields take the program's defaults.
+// Notify defines the recipients and channels of notifications. A post is a position on the duty roster, such as the
+// officer on duty, as opposed to a role of the plan. Empty fields take the program's defaults.
 type Notify struct {
 	Channels              []string // for messages without a rule
 	Rules                 []NotifyRule
@@ -13,7 +14,7 @@ type Notify struct {
 	Then                  []string      // the posts that are called next, in this order
 	QuietFrom, QuietUntil string        // such as 22:00
 	ClocksBreakQuiet      bool
-	Standing, Emergency   []string // the roles in charge of an incident: before and after a response, and during it
+	Standing, Emergency   []string // roles in charge of an incident: Emergency during a response, Standing at other times
 
 	// Problems are the errors in this chapter of the plan's own text. Plans written for releases that ignored the
 	// chapter must still open, so an error discards only the value that contains it.
@@ -71,6 +72,8 @@ func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyR
 	})
 }
 
+// notify reads the notify chapter. It uses a separate reader, so that the chapter's problems do not make the plan
+// invalid.
 func (r *reader) notify(n *node) {
 	chapterReader := &reader{plan: r.plan}
 	out := &r.plan.Notify
@@ -92,6 +95,7 @@ func (r *reader) notify(n *node) {
 				{"from", func(n *node) { out.QuietFrom = chapterReader.timeOfDay(n) }},
 				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
+					// The two highest severities are valid exceptions too, but only the one for deadlines is recorded.
 					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n,
 						[]Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
 				}},
@@ -121,6 +125,7 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		{"left", func(n *node) { rule.Left = r.choice(n, Word{"一半", HalfLeft}, Word{"0分钟", NoneLeft}) }},
 		{"to", func(n *node) {
 			for _, i := range n.items() {
+				// A name that is both a role and a post means the post.
 				if role, ok := r.plan.Role(i.text); ok &&
 					!slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH }) {
 					rule.Roles = append(rule.Roles, role.EN)
@@ -162,6 +167,7 @@ func uniqueNonEmpty(names []string) (all []string) {
 	return all
 }
 
+// dutyPosts returns names without postOwner and postParent, which need no rule to be notified.
 func dutyPosts(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == postOwner || name == postParent })
 }

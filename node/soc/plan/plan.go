@@ -34,6 +34,7 @@ type Plan struct {
 	Warning    Warning
 	Tasks      []Task
 	Procedures []Procedure
+	// Linkage holds the rules for response actions on devices, such as blocking an address.
 	Linkage    []Act
 	Forms      []Form
 	Registers  []RecordList
@@ -44,6 +45,8 @@ type Plan struct {
 
 	Document []byte // the source text
 
+	// fixed and tighten constrain the plans of child sites: fixed lists the chapters that must be equal, and tighten
+	// the deadlines that may only be shortened.
 	fixed, tighten []string
 	root           *node                        // syntax tree, merged with the chapters inherited from the base plan
 	words          map[string]map[string]string // English names, by chapter and Chinese term
@@ -63,7 +66,7 @@ const tierUnits = "units"
 
 // Roles to which the program gives a meaning.
 const (
-	// approves a ticket's notice only if the role is assigned, so it never counts as vacant
+	// NoticeApprover approves a ticket's notice only if the role is assigned, so it never counts as vacant.
 	NoticeApprover = "notice approver"
 	AllUnits       = "units concerned" // every unit of the directory
 )
@@ -138,23 +141,26 @@ type Pattern struct {
 	Where []Cond
 }
 
-// Clock is a deadline rule: an obligation of some roles towards others, with a time limit that an event starts.
+// Clock is a deadline rule. After an event in After, the roles in From owe something to the roles in To, and have the
+// time Within to do it.
 type Clock struct {
-	ID        string
-	What      Word
-	After     []Pattern
-	Done      []Pattern // events that fulfil it; empty means a report
-	Until     []Pattern // events that end it permanently
-	From, To  []string  // roles; each of From has its own deadline
-	Any       bool      // one of To is enough
-	Via       string
-	Within    Span
-	Levels    []Level
-	If        []Cond
-	May       bool // a right, not a duty
-	Remind    Span
-	Again     Span
-	Extend    *Extend
+	ID       string
+	What     Word
+	After    []Pattern
+	Done     []Pattern // events that fulfil it; empty means a report
+	Until    []Pattern // events that end it permanently
+	From, To []string  // roles; each of From has its own deadline
+	Any      bool      // one of To is enough
+	Via      string
+	Within   Span
+	Levels   []Level
+	If       []Cond
+	May      bool // a right, not a duty
+	Remind   Span
+	// Again is the interval at which the report must be repeated.
+	Again  Span
+	Extend *Extend
+	// SetBy lists the events that set the due time explicitly.
 	SetBy     []Pattern
 	PauseFrom []Pattern
 	PauseTo   []Pattern
@@ -171,14 +177,15 @@ type Extend struct {
 
 // Gate is a precondition on events: the earlier events, facts, role or reason that they require.
 type Gate struct {
-	For       []Pattern
-	After     []Pattern // the gate applies only after one of these
-	Since     []Pattern // each of these invalidates earlier events that satisfied it
-	Levels    []Level
-	Needs     []Need   // all of them
-	NeedsAny  [][]Need // all needs of any one list
-	By        []string
-	Reason    bool
+	For      []Pattern
+	After    []Pattern // the gate applies only after one of these
+	Since    []Pattern // each of these invalidates earlier events that satisfied it
+	Levels   []Level
+	Needs    []Need   // all of them
+	NeedsAny [][]Need // all needs of any one list
+	By       []string
+	Reason   bool
+	// Say is the message with which an event is refused.
 	Say       Word
 	Procedure string
 	Step      int
@@ -192,7 +199,8 @@ type Need struct {
 	Word
 }
 
-// State gives the state of a case after one of the events in After.
+// State is a rule of the case workflow. After one of the events in After, the case is in State, and Next is the action
+// to take.
 type State struct {
 	After []Pattern
 	State Word
@@ -230,10 +238,10 @@ type Colour struct {
 	Level Level
 }
 
-// Task is a list of duties that opens in every site below.
+// Task is a list of duties that become active in every descendant site, after an event or during a mode.
 type Task struct {
 	After, Until []Pattern
-	During       string // a mode, such as a key period
+	During       string // a mode, such as a period of heightened protection
 	Levels       []Level
 	Do           []Word
 	Source

@@ -107,7 +107,7 @@ func (r *reader) addProblem(n *node, format string, args ...any) {
 	r.problems = append(r.problems, n.problem(format, args...))
 }
 
-// readMap reads the members of a map, each by its handler.
+// readMap reads the members of a map, each by its handler in known. what names the map in error messages.
 func (r *reader) readMap(n *node, what string, known []handler) {
 	if n == nil || n.isScalar && n.text == "" {
 		return
@@ -282,6 +282,7 @@ func (r *reader) events(n *node) {
 	}
 }
 
+// vocabulary reads the words chapter, which defines further terms by namespace.
 func (r *reader) vocabulary(n *node) {
 	for _, m := range n.keys {
 		r.words(m.key.text, m.value)
@@ -299,6 +300,7 @@ func (r *reader) span(n *node) Span {
 	return Span{}
 }
 
+// source records the position of rule in s, and returns the handlers for the keys that give the rule's basis.
 func (r *reader) source(rule *node, s *Source) []handler {
 	s.at = rule
 	return []handler{
@@ -331,6 +333,7 @@ func (r *reader) inherit(resolve Resolver) error {
 	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
 	var errs []error
 	for _, m := range base.root.keys {
+		// A chapter is inherited if take names it, or if take says "all" and the chapter is inheritable.
 		if !slices.Contains(take, m.key.text) &&
 			(!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
 			continue

@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// RecordRules define the contents of a register's records, and the deadlines, approvals and summaries derived from
-// them.
+// RecordRules define the contents of the records in a register (a list that a site must keep), and the deadlines,
+// approvals and summaries derived from them.
 type RecordRules struct {
 	Key       []string // a new record replaces the one that has the same values in these fields
 	Required  []string
@@ -98,7 +98,8 @@ func (r *RecordRules) UnitField() string {
 	return ""
 }
 
-// rulesReader reads the rules of one register, and notes each field that they name.
+// rulesReader reads the rules of one register. It collects the field names that they use, so that unknownFields can
+// check them.
 type rulesReader struct {
 	*reader
 	rules     RecordRules
@@ -168,6 +169,7 @@ func (r *rulesReader) match(n *node) (m Match) {
 	return m
 }
 
+// column reads the type of a field: a list of choices, a reference written as register/field, or the name of a kind.
 func (r *rulesReader) column(field string, n *node) {
 	c := Column{Field: field}
 	if n.isList {

@@ -28,16 +28,18 @@ const (
 
 // Act is a response action that devices carry out. It is triggered by an alert, by a completed step, or manually.
 type Act struct {
-	ID      string
-	Alert   *Alerts
-	ByHand  bool // the rule limits manual requests
-	Do      string
+	ID     string
+	Alert  *Alerts
+	ByHand bool // the rule limits manual requests
+	// Do is Block or Isolate.
+	Do string
+	// Whom selects the address: Attacker or Target.
 	Whom    string
 	For     time.Duration
 	Until   int      // number of the later step that ends it
 	On      []string // devices; empty means all capable ones
 	Approve []Word   // roles, in this order
-	Most    int      // maximum addresses per hour
+	Most    int      // maximum number of addresses per hour
 	Inside  bool     // also block the site's own addresses
 	Logs    string   // whether an alert from logs needs confirmation if Approve is empty
 	Dry     bool
@@ -96,6 +98,7 @@ func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 	return a
 }
 
+// act reads the keys that all actions share into a. more holds the handlers for the caller's own keys.
 func (r *reader) act(rule *node, a *Act, more []handler) {
 	a.Most = 30
 	r.readMap(rule, "an act", append(more, []handler{

@@ -55,6 +55,7 @@ func (r *reader) conds(n *node) []Cond {
 	return all
 }
 
+// factValues reads into c the values that a condition accepts for the fact f.
 func (r *reader) factValues(c *Cond, f Fact, n *node) {
 	for _, i := range n.items() {
 		text := r.text(i)
@@ -84,6 +85,7 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 	}
 }
 
+// builtinKeyValues reads into c the values that a condition accepts for a key that is not a fact.
 func (r *reader) builtinKeyValues(c *Cond, m member) {
 	values := m.value.items()
 	switch c.Key {
@@ -158,6 +160,8 @@ func (r *reader) facts(n *node) {
 	}
 }
 
+// classes reads the incident classes. Each entry holds either its letter codes, such as "MI CV", or a map of subclasses
+// with theirs.
 func (r *reader) classes(n *node) {
 	class := func(w, group Word, codes *node) {
 		code, sub, _ := strings.Cut(r.text(codes), " ")
