@@ -190,12 +190,12 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := kindOf(word); kind != "" {
 		return kind, nil
 	}
-	for _, question := range []struct{ field, yes, no string }{{"is_off", off, work}, {"is_worked", work, off}} {
-		switch strings.ToLower(listfile.Cell(row, question.field)) {
+	for _, column := range []struct{ field, yes, no string }{{"is_off", off, work}, {"is_worked", work, off}} {
+		switch strings.ToLower(listfile.Cell(row, column.field)) {
 		case "是", "yes", "y", "true", "1", "√":
-			return question.yes, nil
+			return column.yes, nil
 		case "否", "no", "n", "false", "0", "×":
-			return question.no, nil
+			return column.no, nil
 		}
 	}
 	if _, has := row.Cell("day"); has {

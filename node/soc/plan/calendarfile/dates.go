@@ -95,7 +95,7 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 
 // parseDate parses one date. A missing month or year is taken from previous, or else from year.
 func parseDate(text string, previous time.Time, year int) (time.Time, error) {
-	short := true
+	abbreviated := true
 	if m := dayAlone.FindStringSubmatch(text); m != nil {
 		if previous.IsZero() {
 			return previous, fmt.Errorf("%q is not a date; write 2027-05-08", text)
@@ -113,11 +113,11 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 		}
 		text = fmt.Sprintf("%d-%d-%s", year, month, m[2])
 	} else {
-		short = false
+		abbreviated = false
 	}
 	d, err := document.ParseDate(text, time.UTC)
 	switch {
-	case err != nil && short:
+	case err != nil && abbreviated:
 		return previous, fmt.Errorf("%q is not a date", text)
 	case err != nil:
 		return previous, err
