@@ -78,6 +78,7 @@ func Format() listfile.Format {
 	}
 }
 
+// day is one calendar entry. kind is off or work, and place is its position in the input, for error messages.
 type day struct{ kind, occasion, place string }
 
 type calendar struct {
@@ -110,6 +111,8 @@ func convert(r *listfile.Reading) []byte {
 	return body
 }
 
+// table reads the rows of a table with headings. It reports an error for a skipped row that looks like a calendar
+// entry.
 func (c *calendar) table(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
 		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) &&
@@ -130,6 +133,7 @@ func (c *calendar) table(t *table.Table) {
 		date := cell("date")
 		daysOff := cell("days_off")
 		daysWorked := cell("days_worked")
+		// An end date turns the date, or else the first day off, into a range.
 		if end := cell("end"); !listfile.Blank(end) && listfile.Blank(date) {
 			daysOff += "~" + end
 		} else if !listfile.Blank(end) {
@@ -185,6 +189,8 @@ func kindOf(word string) string {
 	return ""
 }
 
+// kindOfRow returns off or work for a row. It tries the day column, the yes/no columns, and then the remark and the
+// occasion.
 func kindOfRow(row table.Row) (string, error) {
 	word := listfile.Cell(row, "day")
 	if kind := kindOf(word); kind != "" {
@@ -257,6 +263,8 @@ func (c *calendar) lines(text []byte) {
 	}
 }
 
+// add records d for each date in text. If text is a single date, it must fall on weekday. year is the default for dates
+// without one.
 func (c *calendar) add(d day, text, weekday string, year int) {
 	dates, err := parseDates(text, year)
 	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {

@@ -17,6 +17,7 @@ const (
 )
 
 var (
+	// titledYear matches a year that is not the start of a full date.
 	titledYear = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
 	rangeMark  = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
 	// dateAnnotation matches the remarks that holiday notices write next to dates.
@@ -70,6 +71,7 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	return list, err
 }
 
+// parseRange parses one date, or a range joined by "~" or "-". For a single date, first and last are equal.
 func parseRange(item string, previous time.Time, year int) (first, last time.Time, err error) {
 	from, to, isRange := strings.Cut(item, "~")
 	first, err = parseDate(from, previous, year)
