@@ -65,21 +65,21 @@ type evaluator struct {
 	facts        []map[string]string // facts known after each event
 }
 
-func newEvaluator(p *plan.Plan, c *plan.Calendar, k Case) *evaluator {
-	g := &evaluator{
+func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
+	ev := &evaluator{
 		Plan:         p,
-		calendar:     c,
-		initialFacts: k.Facts,
-		units:        k.Units,
-		since:        k.Since,
-		modes:        k.Modes,
-		events:       applyCorrections(k.Events),
+		calendar:     calendar,
+		initialFacts: kase.Facts,
+		units:        kase.Units,
+		since:        kase.Since,
+		modes:        kase.Modes,
+		events:       applyCorrections(kase.Events),
 	}
-	slices.SortStableFunc(g.events, func(a, b Event) int {
+	slices.SortStableFunc(ev.events, func(a, b Event) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
 	})
-	known := k.Facts
-	for _, e := range g.events {
+	known := kase.Facts
+	for _, e := range ev.events {
 		if slices.ContainsFunc(p.Facts, func(f plan.Fact) bool { _, ok := e.Attrs[f.EN]; return ok }) {
 			next := map[string]string{}
 			for name, v := range known {
@@ -92,20 +92,20 @@ func newEvaluator(p *plan.Plan, c *plan.Calendar, k Case) *evaluator {
 			}
 			known = next
 		}
-		g.facts = append(g.facts, known)
+		ev.facts = append(ev.facts, known)
 	}
-	return g
+	return ev
 }
 
 // applyCorrections returns a copy of events with each correction applied to the event that it names. Both stay in the
 // timeline, and only the derived results change.
 func applyCorrections(events []Event) []Event {
 	all := slices.Clone(events)
-	for _, c := range events {
-		if c.What != corrected {
+	for _, correction := range events {
+		if correction.What != corrected {
 			continue
 		}
-		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == c.Attrs["event"] })
+		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
 		if i < 0 {
 			continue
 		}
@@ -113,8 +113,8 @@ func applyCorrections(events []Event) []Event {
 		for k, v := range all[i].Attrs {
 			attrs[k] = v
 		}
-		for k, v := range c.Attrs {
-			switch at, err := parseTime(v, c.At.Location()); {
+		for k, v := range correction.Attrs {
+			switch at, err := parseTime(v, correction.At.Location()); {
 			case k == "at" && err == nil:
 				all[i].At = at
 			case k == "by":
@@ -171,8 +171,8 @@ func (ev *evaluator) hasRole(name, role string) bool {
 	if r.ZH == name {
 		return true
 	}
-	_, other := ev.Role(name)
-	return r.IsUnitKind() && !other && name != ""
+	_, isOtherRole := ev.Role(name)
+	return r.IsUnitKind() && !isOtherRole && name != ""
 }
 
 func (ev *evaluator) hasAnyRole(name string, roles []string) bool {

@@ -78,7 +78,7 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 		if ev.subjectOf(j) != subject {
 			continue
 		}
-		if then := ev.requestedLevel(subject, j); then != 0 && then != level {
+		if earlierLevel := ev.requestedLevel(subject, j); earlierLevel != 0 && earlierLevel != level {
 			return false
 		}
 		if e.What == s.Event.EN && (e.By == "" || ev.hasRole(e.By, s.Who)) {
@@ -95,22 +95,22 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 }
 
 // refuseChain checks that the actor of event i may take its step of a chain, and that the earlier steps were taken.
-func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
+func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)
 	c := ev.chainFor(subject, i)
 	if c == nil {
 		return nil, nil
 	}
-	places := positionsOf(c, e.What)
-	if len(places) == 0 {
+	positions := positionsOf(c, e.What)
+	if len(positions) == 0 {
 		return nil, nil
 	}
-	at := slices.IndexFunc(places, func(p chainPosition) bool {
+	at := slices.IndexFunc(positions, func(p chainPosition) bool {
 		return e.By == "" || e.What == notified || ev.hasRole(e.By, p.role)
 	})
 	if at < 0 {
-		needs := places[0]
+		needs := positions[0]
 		if needs.step == len(c.Steps) { // name the signature that is still missing
 			for n, s := range c.Steps {
 				if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
@@ -121,10 +121,10 @@ func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
 		return newRefusal(WrongRole, c.Clause,
 			ev.describeStep(plan.Sign{Event: plan.Word{EN: e.What}, Who: needs.role})), nil
 	}
-	for n, s := range c.Steps[:places[at].step] {
+	for n, s := range c.Steps[:positions[at].step] {
 		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 			reason := WrongOrder
-			if places[at].step == len(c.Steps) {
+			if positions[at].step == len(c.Steps) {
 				reason = NotApproved
 			}
 			return nil, newRefusal(reason, c.Clause, ev.describeStep(s))

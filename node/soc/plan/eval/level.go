@@ -45,12 +45,12 @@ func Advise(p *plan.Plan, tables []plan.Table, facts map[string]string) *plan.Ro
 
 // Unanswered returns the unanswered facts that are the only unmet condition of a row more severe than level.
 func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
-	g := newEvaluator(p, nil, Case{Facts: facts})
+	ev := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {
-		open := slices.DeleteFunc(slices.Clone(row.If), func(c plan.Cond) bool { return g.holds([]plan.Cond{c}, -1) })
-		if (level == 0 || row.Level < level) && len(open) == 1 && len(row.If) > 1 && facts[open[0].Key] == "" &&
-			!slices.Contains(keys, open[0].Key) {
-			keys = append(keys, open[0].Key)
+		unmet := slices.DeleteFunc(slices.Clone(row.If), func(c plan.Cond) bool { return ev.holds([]plan.Cond{c}, -1) })
+		if (level == 0 || row.Level < level) && len(unmet) == 1 && len(row.If) > 1 && facts[unmet[0].Key] == "" &&
+			!slices.Contains(keys, unmet[0].Key) {
+			keys = append(keys, unmet[0].Key)
 		}
 	}
 	return keys
@@ -70,12 +70,12 @@ func (ev *evaluator) level(i int) plan.Level {
 
 // levelChange returns plan.Up or plan.Down if event i changes the decided level, and "" otherwise.
 func (ev *evaluator) levelChange(e *Event, i int) string {
-	now, ok := ev.Level(e.Attrs["level"])
+	next, ok := ev.Level(e.Attrs["level"])
 	before := ev.decidedLevel(i - 1)
 	switch {
-	case !ok || before == 0 || now == before:
+	case !ok || before == 0 || next == before:
 		return ""
-	case now < before:
+	case next < before:
 		return plan.Up
 	}
 	return plan.Down

@@ -38,7 +38,7 @@ func newRefusal(reason Reason, clause, needs string) *Refusal {
 
 // Refuse checks whether an event is allowed in a case, given the events known when it is entered, and returns nil if
 // so. The first event of a case is never refused, because its preconditions were met elsewhere.
-func Refuse(p *plan.Plan, c *plan.Calendar, k Case, e Event) *Refusal {
+func Refuse(p *plan.Plan, calendar *plan.Calendar, k Case, e Event) *Refusal {
 	if len(k.Events) == 0 {
 		return nil
 	}
@@ -49,22 +49,22 @@ func Refuse(p *plan.Plan, c *plan.Calendar, k Case, e Event) *Refusal {
 		}
 	}
 	k.Events[len(k.Events)-1].Origin = "\xff"
-	g := newEvaluator(p, c, k)
-	i := g.last()
-	var role, order *Refusal
+	ev := newEvaluator(p, calendar, k)
+	i := ev.last()
+	var roleRefusal, orderRefusal *Refusal
 	if isWarning(e.What) || e.What == warningProposed {
-		role, order = g.refuseWarning(i)
+		roleRefusal, orderRefusal = ev.refuseWarning(i)
 	} else {
-		role, order = g.refuseChain(i)
+		roleRefusal, orderRefusal = ev.refuseChain(i)
 	}
 	for _, check := range []func(int) *Refusal{
-		func(int) *Refusal { return role },
-		g.refuseStepRole,
-		g.refuseClosed,
-		g.refuseExtension,
-		g.refuseDueTime,
-		g.refuseGates,
-		func(int) *Refusal { return order }, g.refuseStepOrder, g.refuseForm,
+		func(int) *Refusal { return roleRefusal },
+		ev.refuseStepRole,
+		ev.refuseClosed,
+		ev.refuseExtension,
+		ev.refuseDueTime,
+		ev.refuseGates,
+		func(int) *Refusal { return orderRefusal }, ev.refuseStepOrder, ev.refuseForm,
 	} {
 		if r := check(i); r != nil {
 			return r
@@ -84,21 +84,21 @@ func (ev *evaluator) refuseClosed(i int) *Refusal {
 			slices.ContainsFunc(c.To, func(to string) bool { return ev.isAddressedTo(e, to) }) &&
 			viaSatisfies(e.Attrs["via"], c.Via)
 	}
-	var first *plan.Clock
+	var disallowed *plan.Clock
 	for n := range ev.Clocks {
 		c := &ev.Clocks[n]
 		switch {
 		case !matchesReport(c):
 		case !c.May || levelMatches(ev.level(i), c.Levels):
 			return nil
-		case first == nil:
-			first = c
+		case disallowed == nil:
+			disallowed = c
 		}
 	}
-	if first == nil {
+	if disallowed == nil {
 		return nil
 	}
-	return newRefusal(NotOpen, first.Clause, "")
+	return newRefusal(NotOpen, disallowed.Clause, "")
 }
 
 // refuseExtension refuses to extend a deadline that the plan makes fixed, or if the actor lacks the role or gives no
@@ -210,16 +210,16 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 			}
 			continue
 		}
-		who := plan.Pattern{Event: n.Event.Event}
-		how := plan.Pattern{Event: n.Event.Event}
+		identity := plan.Pattern{Event: n.Event.Event}
+		outcome := plan.Pattern{Event: n.Event.Event}
 		for _, c := range n.Event.Where {
 			if slices.Contains([]string{"by", "to", "subject", "step", "form"}, c.Key) {
-				who.Where = append(who.Where, c)
+				identity.Where = append(identity.Where, c)
 			} else {
-				how.Where = append(how.Where, c)
+				outcome.Where = append(outcome.Where, c)
 			}
 		}
-		if at := ev.latestMatch([]plan.Pattern{who}, i-1); at <= since || !ev.matches(how, at) {
+		if at := ev.latestMatch([]plan.Pattern{identity}, i-1); at <= since || !ev.matches(outcome, at) {
 			if !ev.precedesFirstStep(n.Event) {
 				all = append(all, n)
 			}

@@ -100,12 +100,12 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			last = mode.Until
 		}
 	}
-	done := map[string]int{}
+	recordByPeriod := map[string]int{}
 	for i := range ev.events {
 		if ev.isRecordOf(r, from, i) {
 			name := periodOf(r.Each, &ev.events[i])
-			if _, twice := done[name]; !twice {
-				done[name] = i
+			if _, twice := recordByPeriod[name]; !twice {
+				recordByPeriod[name] = i
 			}
 			if day, err := time.ParseInLocation(periodLayout(r.Each), name,
 				now.Location()); err == nil && day.Before(first) {
@@ -118,23 +118,23 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		if r.Each == plan.EachMonth && nextPeriod(r.Each, day).After(last) {
 			break // a month is reported when it is over
 		}
-		p := ev.newRegisterRun(r, from)
-		p.Period = day.Format(periodLayout(r.Each))
-		p.Due = periodDue(r, day)
-		if i, ok := done[p.Period]; ok {
-			p.met, p.Met = []int{i}, ev.events[i].At
-		} else if r.During == "" && p.Due.Ends().Before(ev.since) {
+		run := ev.newRegisterRun(r, from)
+		run.Period = day.Format(periodLayout(r.Each))
+		run.Due = periodDue(r, day)
+		if i, ok := recordByPeriod[run.Period]; ok {
+			run.met, run.Met = []int{i}, ev.events[i].At
+		} else if r.During == "" && run.Due.Ends().Before(ev.since) {
 			if next := nextPeriod(r.Each, day); next.After(last) { // a new site sees when its first record is due
 				last = next
 			}
 			continue
 		} else {
-			p.Open = []string{""}
+			run.Open = []string{""}
 			if len(r.To) > 0 {
-				p.Open = r.To
+				run.Open = r.To
 			}
 		}
-		all = append(all, p)
+		all = append(all, run)
 	}
 	return all
 }

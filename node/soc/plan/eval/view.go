@@ -63,36 +63,36 @@ type Chain struct {
 }
 
 // Derive computes the state of a case at the time now. The result depends only on the arguments.
-func Derive(p *plan.Plan, c *plan.Calendar, k Case, now time.Time) *View {
+func Derive(p *plan.Plan, calendar *plan.Calendar, k Case, now time.Time) *View {
 	k.Events = slices.DeleteFunc(slices.Clone(k.Events), func(e Event) bool { return e.At.After(now) })
-	g := newEvaluator(p, c, k)
-	v := &View{Level: g.level(g.last()), Verdicts: map[string]Verdict{}, Warning: g.warning()}
-	if row := g.advisedRow(p.Levels.Tables, g.last()); row != nil {
+	ev := newEvaluator(p, calendar, k)
+	v := &View{Level: ev.level(ev.last()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
+	if row := ev.advisedRow(p.Levels.Tables, ev.last()); row != nil {
 		v.Because = row.Clause
 	}
-	facts := g.factsAt(g.last())
+	facts := ev.factsAt(ev.last())
 	v.Code = facts["code"]
 	if class, ok := p.Class(facts["class"]); ok {
 		v.Code, v.Sub = class.Code, class.Sub
 	}
 	for _, s := range p.Flow {
-		if g.latestMatch(s.After, g.last()) >= 0 {
+		if ev.latestMatch(s.After, ev.last()) >= 0 {
 			v.State, v.Next = s.State, s.Next
 		}
 	}
 	for i := range p.Clocks {
-		g.addClocks(v, g.clockRuns(&p.Clocks[i]), now)
+		ev.addClocks(v, ev.clockRuns(&p.Clocks[i]), now)
 	}
-	for _, r := range g.registerRuns(now) {
-		g.addVerdicts(v, &r)
+	for _, r := range ev.registerRuns(now) {
+		ev.addVerdicts(v, &r)
 		v.Registers = append(v.Registers, r.Clock)
 		v.updateNextChange(now, r.Clock)
 	}
-	g.addDuties(v, now)
-	for _, procedure := range g.procedures(g.last()) {
-		v.Procedures = append(v.Procedures, Procedure{procedure, g.stepsDone(g.last())})
+	ev.addDuties(v, now)
+	for _, procedure := range ev.procedures(ev.last()) {
+		v.Procedures = append(v.Procedures, Procedure{procedure, ev.stepsDone(ev.last())})
 	}
-	g.addChains(v)
+	ev.addChains(v)
 	return v
 }
 

@@ -86,7 +86,7 @@ func (ev *evaluator) warningChain(i int) *plan.Chain {
 
 // refuseWarning checks that the actor may issue, change, clear or propose a warning, and that it was proposed first if
 // the plan requires that.
-func (ev *evaluator) refuseWarning(i int) (role, order *Refusal) {
+func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	c := ev.warningChain(i)
 	if c == nil {
@@ -96,15 +96,15 @@ func (ev *evaluator) refuseWarning(i int) (role, order *Refusal) {
 	if e.What == warningProposed {
 		what, reason = warningProposed, WrongRole
 	}
-	places := positionsOf(c, what)
-	if len(places) == 0 {
+	positions := positionsOf(c, what)
+	if len(positions) == 0 {
 		return nil, nil
 	}
-	if e.By != "" && !slices.ContainsFunc(places, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
+	if e.By != "" && !slices.ContainsFunc(positions, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
 		return newRefusal(reason, c.Clause,
-			ev.describeStep(plan.Sign{Event: plan.Word{EN: what}, Who: places[0].role})), nil
+			ev.describeStep(plan.Sign{Event: plan.Word{EN: what}, Who: positions[0].role})), nil
 	}
-	for _, s := range c.Steps[:places[0].step] {
+	for _, s := range c.Steps[:positions[0].step] {
 		if s.Event.EN == warningProposed && !ev.wasProposed(i) {
 			return nil, newRefusal(WrongOrder, c.Clause, ev.describeStep(s))
 		}
