@@ -41,7 +41,7 @@ type Event struct {
 	EmptyFields []string          // fields of its form that were left empty
 }
 
-// Span is the inclusive range of days in which a mode, such as a key period, is active.
+// Span is the inclusive range of days in which a mode, such as a period of heightened protection, is active.
 type Span struct{ From, Until time.Time }
 
 // Case holds the facts and events of one incident, warning or ticket.
@@ -80,6 +80,7 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 	})
 	known := kase.Facts
 	for _, e := range ev.events {
+		// Events share one map of facts, which is copied when an event sets a fact.
 		if slices.ContainsFunc(p.Facts, func(f plan.Fact) bool { _, ok := e.Attrs[f.EN]; return ok }) {
 			next := map[string]string{}
 			for name, v := range known {
@@ -182,6 +183,7 @@ func (ev *evaluator) hasAnyRole(name string, roles []string) bool {
 // matches reports whether event i matches the pattern.
 func (ev *evaluator) matches(p plan.Pattern, i int) bool {
 	e := &ev.events[i]
+	// Any event that has a step number also counts as a StepDone event.
 	if e.What != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
 		return false
 	}

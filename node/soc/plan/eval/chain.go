@@ -94,7 +94,8 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 	return false
 }
 
-// refuseChain checks that the actor of event i may take its step of a chain, and that the earlier steps were taken.
+// refuseChain checks that the actor of event i may take its step of a chain, and that the earlier steps were taken. It
+// returns the two kinds of refusal separately, because Refuse gives them different priorities.
 func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)

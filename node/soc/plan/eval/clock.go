@@ -46,7 +46,7 @@ func (c *Clock) Late(now time.Time) bool {
 // Provisional reports whether the due day was computed without next year's holidays.
 func (c *Clock) Provisional() bool { return c.provisional }
 
-// clockRun is a deadline from one start to the next.
+// clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
 type clockRun struct {
 	Clock
 	rule  *plan.Clock
@@ -98,6 +98,8 @@ func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	return true
 }
 
+// owners returns roles, or a single empty name if there are none, so that a rule without a responsible role still has
+// one run.
 func owners(roles []string) []string {
 	if len(roles) == 0 {
 		return []string{""}
@@ -214,6 +216,7 @@ func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Tim
 func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 	for i := range ev.events[:r.end+1] {
 		e := &ev.events[i]
+		// The starting event does not count. An earlier event counts only if it has the same timestamp.
 		if i == r.start || i < r.start && !e.At.Equal(ev.events[r.start].At) {
 			continue
 		}

@@ -48,6 +48,7 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, k Case, e Event) *Refusal {
 			k.Events[len(k.Events)-1].At = k.Events[i].At
 		}
 	}
+	// Events with the same time are sorted by origin, and this origin sorts last.
 	k.Events[len(k.Events)-1].Origin = "\xff"
 	ev := newEvaluator(p, calendar, k)
 	i := ev.last()
@@ -57,6 +58,7 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, k Case, e Event) *Refusal {
 	} else {
 		roleRefusal, orderRefusal = ev.refuseChain(i)
 	}
+	// The first refusal wins, so the checks are in order of priority.
 	for _, check := range []func(int) *Refusal{
 		func(int) *Refusal { return roleRefusal },
 		ev.refuseStepRole,
@@ -88,6 +90,7 @@ func (ev *evaluator) refuseClosed(i int) *Refusal {
 	for n := range ev.Clocks {
 		c := &ev.Clocks[n]
 		switch {
+		// A rule for another report is ignored.
 		case !matchesReport(c):
 		case !c.May || levelMatches(ev.level(i), c.Levels):
 			return nil
@@ -112,11 +115,13 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 	for n := range ev.Clocks {
 		c := &ev.Clocks[n]
 		runs := ev.clockRuns(c)
+		// Only a deadline that is current, still open and named by the event can be extended.
 		if n := len(runs) - 1; n < 0 || runs[n].end != ev.last() || runs[n].Done() || !ev.refersTo(e, c) {
 			continue
 		}
 		switch {
 		case c.Extend == nil:
+			// A deadline counts as fixed only if another rule for the same obligation allows extensions.
 			if fixed == nil &&
 				slices.ContainsFunc(ev.Clocks, func(o plan.Clock) bool {
 					return o.Extend != nil && o.What.EN == c.What.EN
@@ -161,6 +166,7 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 	return r
 }
 
+// refuseGates refuses event i if it fails a gate, which is a precondition that the plan sets for such events.
 func (ev *evaluator) refuseGates(i int) *Refusal {
 	e := &ev.events[i]
 	for n := range ev.Gates {
@@ -178,6 +184,7 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 		}
 		since := ev.latestMatch(gate.Since, i-1)
 		missing := ev.unmetNeeds(gate.Needs, since, i)
+		// Report the alternative with the fewest unmet needs.
 		for k, needs := range gate.NeedsAny {
 			if m := ev.unmetNeeds(needs, since, i); k == 0 || len(m) < len(missing) {
 				missing = m
@@ -210,6 +217,7 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 			}
 			continue
 		}
+		// The identity conditions select the newest event of the kind, which must then meet the outcome conditions.
 		identity := plan.Pattern{Event: n.Event.Event}
 		outcome := plan.Pattern{Event: n.Event.Event}
 		for _, c := range n.Event.Where {

@@ -11,7 +11,8 @@ import (
 // maxPeriods bounds the number of periods evaluated for a register.
 const maxPeriods = 800
 
-// registerRuns returns the deadlines of the plan's registers, from the first event on.
+// registerRuns returns the deadlines of the plan's registers (lists of records that a site must keep), from the first
+// event on.
 func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 	var all []clockRun
 	for i := range ev.Registers {
@@ -76,6 +77,7 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 		next := ev.newRegisterRun(r, from)
 		next.start = i
 		next.Start = ev.events[i].At
+		// An unnamed outstanding recipient marks the run as open.
 		next.Open = []string{""}
 		next.Due = ev.calendar.After(next.Start, r.Every)
 		all = append(all, next)
@@ -124,7 +126,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		if i, ok := recordByPeriod[run.Period]; ok {
 			run.met, run.Met = []int{i}, ev.events[i].At
 		} else if r.During == "" && run.Due.Ends().Before(ev.since) {
-			if next := nextPeriod(r.Each, day); next.After(last) { // a new site sees when its first record is due
+			if next := nextPeriod(r.Each, day); next.After(last) { // This period is waived. Include the next one, so that a new site sees when its first record is due.
 				last = next
 			}
 			continue

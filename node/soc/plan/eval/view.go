@@ -106,6 +106,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 			v.Past = append(v.Past, r.Clock)
 			continue
 		}
+		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
 		if end := r.Due.Ends(); len(r.EscalateTo) > 0 {
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
@@ -173,12 +174,14 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			}
 			d.Since, d.Over = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
 		}
+		// Add a copy of d for each duty of the task.
 		for _, d.Word = range t.Do {
 			v.Duties = append(v.Duties, d)
 		}
 	}
 }
 
+// addChains adds the approval chains that apply now: that of the latest warning, and one for each subject.
 func (ev *evaluator) addChains(v *View) {
 	seen := map[*plan.Chain]bool{}
 	add := func(c *plan.Chain, signed func(step int) bool) {
