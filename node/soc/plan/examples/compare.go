@@ -61,15 +61,15 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	return c.diffs
 }
 
-func (c *comparison) checkLevel(e *Level) {
-	if e == nil {
+func (c *comparison) checkLevel(want *Level) {
+	if want == nil {
 		return
 	}
-	if is := c.plan.LevelKey(c.view.Level); is != e.Is {
-		c.addDiff("the level is %q, expected %s", is, e.Is)
+	if got := c.plan.LevelKey(c.view.Level); got != want.Is {
+		c.addDiff("the level is %q, expected %s", got, want.Is)
 	}
-	if e.Because != "" && e.Because != c.view.Because {
-		c.addDiff("the level rests on %q, expected %s", c.view.Because, e.Because)
+	if want.Because != "" && want.Because != c.view.Because {
+		c.addDiff("the level rests on %q, expected %s", c.view.Because, want.Because)
 	}
 }
 
@@ -80,9 +80,9 @@ func (c *comparison) checkClocks(e *Expect) {
 			c.addDiff("no clock is %s%s", want, c.describeSimilar(want, all))
 		}
 	}
-	for _, not := range e.Absent {
-		if slices.ContainsFunc(all, func(k eval.Clock) bool { return c.matchesClock(not, k, k.To) }) {
-			c.addDiff("there is a clock %s", not)
+	for _, unwanted := range e.Absent {
+		if slices.ContainsFunc(all, func(k eval.Clock) bool { return c.matchesClock(unwanted, k, k.To) }) {
+			c.addDiff("there is a clock %s", unwanted)
 		}
 	}
 	late := func(k eval.Clock) bool { return k.Late(c.result.Now) }
@@ -91,24 +91,24 @@ func (c *comparison) checkClocks(e *Expect) {
 			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, all))
 		}
 	}
-	for _, not := range e.NotMissing {
-		if slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.matchesClock(not, k, k.Open) }) {
-			c.addDiff("missed: %s", not)
+	for _, unwanted := range e.NotMissing {
+		if slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.matchesClock(unwanted, k, k.Open) }) {
+			c.addDiff("missed: %s", unwanted)
 		}
 	}
 }
 
 // matchesClock reports whether clock k matches the expected clock w. The obligation applies to each receiver, so naming
 // some of them is enough.
-func (c *comparison) matchesClock(w Clock, k eval.Clock, to []string) bool {
+func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
-	receivers := slices.Concat(w.To, w.ToAny)
-	return emptyOrEqual(w.What, k.What) && same(roleName(c.plan, w.From), k.From) && same(w.Via, k.Via) &&
-		same(w.Clause, k.Clause) &&
-		(w.ToAny == nil || k.Any) && (w.Optional == nil || *w.Optional == k.May) &&
+	receivers := slices.Concat(expected.To, expected.ToAny)
+	return emptyOrEqual(expected.What, clock.What) && same(roleName(c.plan, expected.From), clock.From) && same(expected.Via, clock.Via) &&
+		same(expected.Clause, clock.Clause) &&
+		(expected.ToAny == nil || clock.Any) && (expected.Optional == nil || *expected.Optional == clock.May) &&
 		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
-		sameTime(w.Start, plan.Due{At: k.Start}) && sameTime(w.Due, k.Due) && sameTime(w.Remind, k.Remind) &&
-		same(w.Day+w.Month+w.Year, k.Period)
+		sameTime(expected.Start, plan.Due{At: clock.Start}) && sameTime(expected.Due, clock.Due) && sameTime(expected.Remind, clock.Remind) &&
+		same(expected.Day+expected.Month+expected.Year, clock.Period)
 }
 
 // sameTime reports whether a deadline matches the expected time, day or wording.
@@ -166,18 +166,18 @@ func (c Clock) String() string {
 }
 
 func (c *comparison) checkVerdicts(all []Verdict) {
-	for _, j := range all {
-		v, ok := c.view.Verdicts[j.Event]
-		is := "on time"
+	for _, want := range all {
+		v, ok := c.view.Verdicts[want.Event]
+		got := "on time"
 		if v.Late {
-			is = "late"
+			got = "late"
 		} else if v.Unclear {
-			is = "unclear"
+			got = "unclear"
 		}
 		if !ok {
-			c.addDiff("no clock asks for %s", j.Event)
-		} else if is != j.Is || j.LateBy != "" && j.LateBy != lateBy(v) {
-			c.addDiff("%s is %s %s, expected %s %s", j.Event, is, lateBy(v), j.Is, j.LateBy)
+			c.addDiff("no clock asks for %s", want.Event)
+		} else if got != want.Is || want.LateBy != "" && want.LateBy != lateBy(v) {
+			c.addDiff("%s is %s %s, expected %s %s", want.Event, got, lateBy(v), want.Is, want.LateBy)
 		}
 	}
 }
@@ -224,14 +224,14 @@ func (c *comparison) checkChain(want []Sign) {
 		return
 	}
 	for _, chain := range c.view.Chains {
-		at := 0
+		matched := 0
 		for _, s := range slices.Concat(chain.Steps, chain.Then) {
-			if at < len(want) && roleName(c.plan, want[at].Who) == s.Who &&
-				slices.Equal(stems(want[at].Does), stems(eval.Verb(s.Event.EN))) {
-				at++
+			if matched < len(want) && roleName(c.plan, want[matched].Who) == s.Who &&
+				slices.Equal(stems(want[matched].Does), stems(eval.Verb(s.Event.EN))) {
+				matched++
 			}
 		}
-		if at == len(want) {
+		if matched == len(want) {
 			return
 		}
 	}
@@ -276,7 +276,7 @@ func (c *comparison) checkProcedure(e *Expect) {
 	if e.Procedure == nil && e.Steps == nil {
 		return
 	}
-	var near []string
+	var open []string
 	for _, p := range c.view.Procedures {
 		fits := e.Procedure == nil ||
 			e.Procedure.Clause == p.Clause && (e.Procedure.Steps == 0 || e.Procedure.Steps == len(p.Steps))
@@ -287,9 +287,9 @@ func (c *comparison) checkProcedure(e *Expect) {
 		if fits {
 			return
 		}
-		near = append(near, fmt.Sprintf("%s with %d steps", p.Clause, len(p.Steps)))
+		open = append(open, fmt.Sprintf("%s with %d steps", p.Clause, len(p.Steps)))
 	}
-	c.addDiff("the procedure does not open; open are: %s", joinNames(near))
+	c.addDiff("the procedure does not open; open are: %s", joinNames(open))
 }
 
 // withoutSubject removes the words at the start of a duty that name its holder, such as "county" or "county command

@@ -23,16 +23,16 @@ type Result struct {
 const idleEvent = "now"
 
 // Play enters a scenario's events one after another, as users would.
-func Play(p *plan.Plan, c *plan.Calendar, s *Scenario) (*Result, error) {
-	k, err := initialCase(s.Facts)
+func Play(p *plan.Plan, calendar *plan.Calendar, s *Scenario) (*Result, error) {
+	initial, err := initialCase(s.Facts)
 	if err == nil {
-		k.Facts, err = p.Answers(k.Facts)
+		initial.Facts, err = p.Answers(initial.Facts)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: facts: %w", s.File, err)
 	}
 	result := &Result{
-		Case:    k,
+		Case:    initial,
 		Refused: map[string]*eval.Refusal{},
 		Now:     time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone()),
 	}
@@ -48,22 +48,22 @@ func Play(p *plan.Plan, c *plan.Calendar, s *Scenario) (*Result, error) {
 		if e.ID == "" {
 			e.ID = fmt.Sprintf("event %d", n+1)
 		}
-		if r := eval.Refuse(p, c, result.Case, e); r != nil {
+		if r := eval.Refuse(p, calendar, result.Case, e); r != nil {
 			result.Refused[e.ID] = r
 			continue
 		}
 		result.Case.Events = append(result.Case.Events, e)
 	}
-	result.View = eval.Derive(p, c, result.Case, result.Now)
+	result.View = eval.Derive(p, calendar, result.Case, result.Now)
 	return result, nil
 }
 
 // Check plays a scenario and returns the differences between its expectations and the plan. No differences means that
 // the example passes.
-func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
+func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error) {
 	var diffs []string
 	if s.Expect != nil {
-		result, err := Play(p, c, s)
+		result, err := Play(p, calendar, s)
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +73,7 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
 		}
 	}
 	for n, row := range s.Rows {
-		result, err := Play(p, c, &Scenario{File: s.File, Facts: row.Facts})
+		result, err := Play(p, calendar, &Scenario{File: s.File, Facts: row.Facts})
 		if err != nil {
 			return nil, err
 		}

@@ -188,30 +188,30 @@ func (s *Scenario) PlanID() string {
 
 // initialCase builds a case from the facts known at the start. Nested keys are joined by dots.
 func initialCase(facts map[string]any) (eval.Case, error) {
-	k := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
+	c := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
 		switch v := v.(type) {
 		case map[string]any:
 			if from, until := v["from"], v["until"]; from != nil && until != nil {
 				span, err := readSpan(fmt.Sprint(from), fmt.Sprint(until))
 				if err != nil {
-					return k, fmt.Errorf("%s: %w", name, err)
+					return c, fmt.Errorf("%s: %w", name, err)
 				}
-				k.Modes[name] = span
+				c.Modes[name] = span
 				continue
 			}
 			for sub, w := range v {
-				k.Facts[name+"."+sub] = fmt.Sprint(w)
+				c.Facts[name+"."+sub] = fmt.Sprint(w)
 			}
 		case []any:
 			for _, unit := range v {
-				k.Units = append(k.Units, fmt.Sprint(unit))
+				c.Units = append(c.Units, fmt.Sprint(unit))
 			}
 		default:
-			k.Facts[name] = fmt.Sprint(v)
+			c.Facts[name] = fmt.Sprint(v)
 		}
 	}
-	return k, nil
+	return c, nil
 }
 
 func readSpan(from, until string) (eval.Span, error) {
