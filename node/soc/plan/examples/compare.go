@@ -73,6 +73,9 @@ func (c *comparison) checkLevel(want *Level) {
 	}
 }
 
+// checkClocks compares the clocks, which are obligations with a deadline. e.Clocks must exist and e.Absent must not.
+// e.Missing must be overdue and e.NotMissing must not; for these two, only the receivers that are still outstanding
+// count.
 func (c *comparison) checkClocks(e *Expect) {
 	all := slices.Concat(c.view.Clocks, c.view.Registers)
 	for _, want := range e.Clocks {
@@ -98,8 +101,8 @@ func (c *comparison) checkClocks(e *Expect) {
 	}
 }
 
-// matchesClock reports whether clock k matches the expected clock w. The obligation applies to each receiver, so naming
-// some of them is enough.
+// matchesClock reports whether clock matches every field that is set in expected. The expected receivers must be among
+// to. The obligation applies to each receiver, so naming some of them is enough.
 func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(expected.To, expected.ToAny)
@@ -111,7 +114,9 @@ func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string)
 		same(expected.Day+expected.Month+expected.Year, clock.Period)
 }
 
-// sameTime reports whether a deadline matches the expected time, day or wording.
+// sameTime reports whether a deadline matches want. An empty want matches anything, and "with a time" matches any fixed
+// deadline. Otherwise want is an exact time, a day, or the plan's wording for a deadline without a number, such as "at
+// once".
 func sameTime(want string, have plan.Due) bool {
 	if want == "" {
 		return true
@@ -182,6 +187,7 @@ func (c *comparison) checkVerdicts(all []Verdict) {
 	}
 }
 
+// lateBy formats a delay as examples write it, such as "3d", "2h" or "2h15m".
 func lateBy(v eval.Verdict) string {
 	if v.Days > 0 {
 		return fmt.Sprintf("%dd", v.Days)
@@ -219,6 +225,8 @@ func (c *comparison) checkRefusals(want []Refused) {
 	}
 }
 
+// checkChain checks that some approval chain contains the wanted steps in order, possibly with other steps between
+// them.
 func (c *comparison) checkChain(want []Sign) {
 	if want == nil {
 		return
@@ -272,6 +280,7 @@ func (c *comparison) checkWarning(w *Warning) {
 	}
 }
 
+// checkProcedure checks that some open procedure has the expected clause and steps.
 func (c *comparison) checkProcedure(e *Expect) {
 	if e.Procedure == nil && e.Steps == nil {
 		return

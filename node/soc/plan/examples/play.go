@@ -78,6 +78,8 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 			return nil, err
 		}
 		e := &Expect{Steps: row.Steps, Procedure: row.Procedure, Code: row.Code, Warning: row.Warning}
+		// A row's Clause is the clause of its procedure if the row lists steps. Otherwise it is the default for
+		// Because.
 		if row.Level != "" {
 			e.Level = &Level{Is: row.Level, Because: row.Because}
 			if e.Level.Because == "" && row.Steps == nil {

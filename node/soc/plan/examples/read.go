@@ -47,10 +47,12 @@ type Row struct {
 // Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must be complete. For the
 // other fields, only the listed values are checked.
 type Expect struct {
-	Level       *Level        `yaml:"level"`
-	Clocks      []Clock       `yaml:"clocks"`
-	Absent      []Clock       `yaml:"absent"`
-	Verdicts    []Verdict     `yaml:"judged"`
+	Level  *Level  `yaml:"level"`
+	Clocks []Clock `yaml:"clocks"`
+	// Absent lists clocks that must not exist.
+	Absent   []Clock   `yaml:"absent"`
+	Verdicts []Verdict `yaml:"judged"`
+	// Missing lists clocks whose deadline must have been missed, and NotMissing those whose deadline must not.
 	Missing     []Clock       `yaml:"missing"`
 	NotMissing  []Clock       `yaml:"not_missing"`
 	Refused     *[]Refused    `yaml:"refused"`
@@ -72,7 +74,7 @@ type Level struct {
 	Because string `yaml:"because"`
 }
 
-// Clock is an expected deadline. Only the fields that are set are compared.
+// Clock is an expected obligation with its deadline. Only the fields that are set are compared.
 type Clock struct {
 	What     string `yaml:"what"`
 	From     string `yaml:"from"`
@@ -186,7 +188,8 @@ func (s *Scenario) PlanID() string {
 	return s.Plan
 }
 
-// initialCase builds a case from the facts known at the start. Nested keys are joined by dots.
+// initialCase builds a case from the facts known at the start. A map with the keys "from" and "until" is the period of
+// a mode. The keys of any other map are joined to its name by a dot. A list names the case's units.
 func initialCase(facts map[string]any) (eval.Case, error) {
 	c := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
