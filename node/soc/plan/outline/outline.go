@@ -134,14 +134,14 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 		if i > 0 {
 			row.Note = join("；", "; ", row.Note, join("：", ": ", row.Name, answer))
 		}
-		q := factChoice(p, c.Key)
-		if !slices.ContainsFunc(o.Facts, func(x Choice) bool { return x.Name == q.Name }) {
-			o.Facts = append(o.Facts, q)
+		fact := factChoice(p, c.Key)
+		if !slices.ContainsFunc(o.Facts, func(x Choice) bool { return x.Name == fact.Name }) {
+			o.Facts = append(o.Facts, fact)
 		}
-		row.Name, answer = q.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
+		row.Name, answer = fact.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
 		if len(c.In) > 0 {
 			answer = join("或",
-				" or ", slices.DeleteFunc(slices.Clone(q.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
+				" or ", slices.DeleteFunc(slices.Clone(fact.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
 		}
 	}
 	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})
@@ -149,20 +149,20 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 
 func factChoice(p *plan.Plan, key string) Choice {
 	f, _ := p.Fact(key)
-	q := Choice{Name: cmp.Or(Word(f.Word), Word{key, key})}
+	fact := Choice{Name: cmp.Or(Word(f.Word), Word{key, key})}
 	for _, v := range f.Values {
-		q.Values = append(q.Values, Word(v))
+		fact.Values = append(fact.Values, Word(v))
 	}
 	if f.Kind == plan.FactBool {
-		q.Values = []Word{{"是", "true"}, {"否", "false"}}
+		fact.Values = []Word{{"是", "true"}, {"否", "false"}}
 	}
-	return q
+	return fact
 }
 
-func join(zh, en string, words ...Word) (all Word) {
+func join(sepZH, sepEN string, words ...Word) (all Word) {
 	for _, w := range words {
 		if all != (Word{}) && w != (Word{}) {
-			w = Word{zh + w.ZH, en + w.EN}
+			w = Word{sepZH + w.ZH, sepEN + w.EN}
 		}
 		all = Word{all.ZH + w.ZH, all.EN + w.EN}
 	}

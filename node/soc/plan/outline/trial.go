@@ -36,7 +36,7 @@ type Obligation struct {
 }
 
 // Try evaluates an example against a plan. Registers are ignored.
-func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
+func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
 	e.Facts, err = p.Answers(e.Facts)
 	if err != nil {
@@ -44,18 +44,18 @@ func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 	}
 	p = new(*p)
 	p.Registers = nil
-	k := eval.Case{Facts: e.Facts}
+	example := eval.Case{Facts: e.Facts}
 	now := e.Verified.In(p.Zone)
-	level := eval.Derive(p, c, k, now).Level
-	k.Events = []eval.Event{
+	level := eval.Derive(p, calendar, example, now).Level
+	example.Events = []eval.Event{
 		{Number: 1, At: e.Occurred.In(p.Zone), What: "occurred"},
 		{Number: 2, At: now, What: "verified", Attrs: map[string]string{"level": p.LevelKey(level)}},
 	}
-	v := eval.Derive(p, c, k, now)
+	v := eval.Derive(p, calendar, example, now)
 	t := &Trial{Level: int(v.Level), Clause: v.Because}
 	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
 		return r.Level == v.Level &&
-			!slices.ContainsFunc(r.If, func(c plan.Cond) bool { return !c.Holds(cmp.Or(e.Facts[c.Key], "false")) })
+			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool { return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false")) })
 	})
 	for _, x := range v.Clocks {
 		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON
