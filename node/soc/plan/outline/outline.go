@@ -20,12 +20,13 @@ type Word struct {
 
 // Outline is a plan as tables.
 type Outline struct {
-	Name       Word        `json:"name"`
-	Version    int         `json:"version"`
-	Text       string      `json:"text" doc:"as it is written"`
-	Levels     []Word      `json:"levels,omitempty" doc:"from the gravest down"`
-	Criteria   []Row       `json:"criteria,omitempty"`
-	Times      []Row       `json:"times,omitempty"`
+	Name     Word   `json:"name"`
+	Version  int    `json:"version"`
+	Text     string `json:"text" doc:"as it is written"`
+	Levels   []Word `json:"levels,omitempty" doc:"from the gravest down"`
+	Criteria []Row  `json:"criteria,omitempty"`
+	Times    []Row  `json:"times,omitempty"`
+	// Chains names, for each approval chain and level, the role that makes the final decision.
 	Chains     []Row       `json:"chains,omitempty" doc:"who takes the last decision of each"`
 	Procedures []Procedure `json:"procedures,omitempty"`
 	Classes    []Choice    `json:"classes,omitempty"`
@@ -34,15 +35,17 @@ type Outline struct {
 
 // Row has a column for each level.
 type Row struct {
-	Name  Word      `json:"name"`
-	Note  Word      `json:"note"`
+	Name Word `json:"name"`
+	Note Word `json:"note"`
+	// Timed is set if the plan gives a numeric time limit for at least one cell.
 	Timed bool      `json:"timed,omitempty" doc:"the plan prints a number somewhere in it"`
 	Cells []Outcome `json:"cells"`
 }
 
 // Outcome is the result of one rule for one level.
 type Outcome struct {
-	Level  int    `json:"level"`
+	Level int `json:"level"`
+	// Rule is set for criteria only. It numbers the rows of all the plan's decision tables, starting at 1.
 	Rule   int    `json:"rule,omitempty" doc:"of a criterion: its place among the rows of all tables, from 1"`
 	Text   Word   `json:"say"`
 	Clause string `json:"clause,omitempty"`
@@ -159,6 +162,7 @@ func factChoice(p *plan.Plan, key string) Choice {
 	return fact
 }
 
+// join concatenates the non-empty words, with a separator for each language.
 func join(sepZH, sepEN string, words ...Word) (all Word) {
 	for _, w := range words {
 		if all != (Word{}) && w != (Word{}) {
@@ -169,6 +173,7 @@ func join(sepZH, sepEN string, words ...Word) (all Word) {
 	return all
 }
 
+// localize joins the names into one text in both languages. chapter is the kind of name, such as "role" or "event".
 func localize(p *plan.Plan, chapter string, names ...string) (all Word) {
 	for _, name := range names {
 		all = join("、", ", ", all, Word{p.ChineseName(chapter, name), name})
@@ -194,6 +199,7 @@ func spanText(p *plan.Plan, s plan.Span) Word {
 	}
 	w := Word{fmt.Sprint(s.N, " ", units[s.Unit]), s.String()}
 	if s.N == 1 {
+		// Drop the plural "s".
 		w.EN = w.EN[:len(w.EN)-1]
 	}
 	return w

@@ -10,24 +10,30 @@ import (
 
 // Query selects the plan in force, an earlier version of it, or a draft.
 type Query struct {
-	Draft   string  `json:"draft,omitempty" maxLength:"100000" doc:"is read as if this site issued it, and kept nowhere"`
+	// Draft is the text of a plan. It is evaluated as if this site had issued it, and is not stored.
+	Draft string `json:"draft,omitempty" maxLength:"100000" doc:"is read as if this site issued it, and kept nowhere"`
+	// Version selects one of Study.Versions.
 	Version uint64  `json:"version,omitempty" doc:"one of those in versions"`
 	Example Example `json:"example,omitzero"`
 }
 
 // Study is the answer to a Query.
 type Study struct {
-	Outline  *Outline  `json:"outline" doc:"where a draft has mistakes, of the plan in force"`
-	InForce  bool      `json:"in_force"`
+	// Outline shows the selected plan, or the plan in force if the draft has mistakes.
+	Outline *Outline `json:"outline" doc:"where a draft has mistakes, of the plan in force"`
+	InForce bool     `json:"in_force"`
+	// Issuer and Name identify the issued document that holds the plan in force. Issuer is empty if the plan comes from
+	// the configuration.
 	Issuer   string    `json:"issuer,omitempty" doc:"of the plan in force; absent: it is the configured one"`
 	Name     string    `json:"name,omitempty" doc:"under which that was issued"`
 	Versions []Version `json:"versions,omitempty" doc:"of that document, the newest first"`
 	Calendar string    `json:"calendar" doc:"the last day whose holidays are known"`
 	Mistakes []Mistake `json:"mistakes,omitempty" doc:"the first 50"`
-	Before   int       `json:"before,omitempty" doc:"the version that it is compared with"`
-	Changes  []Change  `json:"changes,omitempty"`
-	Trial    *Trial    `json:"trial,omitempty"`
-	Vacant   []Word    `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
+	// Before is the version against which Changes is computed.
+	Before  int      `json:"before,omitempty" doc:"the version that it is compared with"`
+	Changes []Change `json:"changes,omitempty"`
+	Trial   *Trial   `json:"trial,omitempty"`
+	Vacant  []Word   `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
 }
 
 // Version is one issued version of a plan.

@@ -18,6 +18,7 @@ type Example struct {
 
 // Trial lists the plan's requirements at the time when an Example is verified.
 type Trial struct {
+	// Level is 0 if the plan's decision tables yield no level.
 	Level      int          `json:"level" doc:"0: the tables give none"`
 	Rule       int          `json:"rule,omitempty" doc:"of the cell that decided"`
 	Clause     string       `json:"clause,omitempty"`
@@ -32,10 +33,11 @@ type Obligation struct {
 	From Word      `json:"from"`
 	To   Word      `json:"to"`
 	Due  time.Time `json:"due,omitzero"`
-	Soon Word      `json:"soon" doc:"what the plan prints in the place of a number"`
+	// Soon is the plan's wording for a deadline without a fixed time, such as "at once".
+	Soon Word `json:"soon" doc:"what the plan prints in the place of a number"`
 }
 
-// Try evaluates an example against a plan. Registers are ignored.
+// Try evaluates an example against a plan. It ignores the plan's registers, whose deadlines are periodic.
 func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
 	e.Facts, err = p.Answers(e.Facts)
@@ -46,6 +48,7 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	p.Registers = nil
 	example := eval.Case{Facts: e.Facts}
 	now := e.Verified.In(p.Zone)
+	// Derive twice: the first pass finds the level, which the "verified" event must carry.
 	level := eval.Derive(p, calendar, example, now).Level
 	example.Events = []eval.Event{
 		{Number: 1, At: e.Occurred.In(p.Zone), What: "occurred"},
@@ -53,6 +56,8 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	}
 	v := eval.Derive(p, calendar, example, now)
 	t := &Trial{Level: int(v.Level), Clause: v.Because}
+	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false". Rule is 0 if
+	// there is no such row.
 	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
 		return r.Level == v.Level &&
 			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool { return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false")) })
