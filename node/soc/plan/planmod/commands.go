@@ -94,7 +94,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			failed := false
 			reportProblem := func(name string, err error) error {
 				failed = true
-				_, err = fmt.Fprintln(e.Stdout, e.Message(planText(name, err)))
+				_, err = fmt.Fprintln(e.Stdout, e.Message(errorText(name, err)))
 				return err
 			}
 			for _, name := range f.Args {
@@ -126,8 +126,8 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 	}
 }
 
-// planText formats an error for printing. A plan's problems already include their positions.
-func planText(name string, err error) string {
+// errorText formats an error for printing. A plan's problems already include their positions.
+func errorText(name string, err error) string {
 	var problems plan.Problems
 	if errors.As(err, &problems) {
 		return problems.Error()
@@ -250,27 +250,27 @@ func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*pl
 	return p, c, nil
 }
 
-func printResult(e command.Env, p *plan.Plan, c *examples.Result) error {
-	v := c.View
+func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
+	v := result.View
 	level := "-"
 	if v.Level != 0 {
 		level = p.LevelKey(v.Level) + " " + p.Levels.Names[v.Level-1].ZH
 	}
-	if err := command.PrintPairs(e.Stdout, "time", c.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because,
+	if err := command.PrintPairs(e.Stdout, "time", result.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because,
 		"state", v.State.ZH); err != nil {
 		return err
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")
-	for _, k := range slices.Concat(v.Clocks, v.Registers) {
-		if k.Done() && k.Period != "" {
+	for _, clock := range slices.Concat(v.Clocks, v.Registers) {
+		if clock.Done() && clock.Period != "" {
 			continue
 		}
 		start := "-"
-		if !k.Start.IsZero() {
-			start = k.Start.Format("01-02 15:04")
+		if !clock.Start.IsZero() {
+			start = clock.Start.Format("01-02 15:04")
 		}
-		clocks.Row(k.What.ZH, cmp.Or(p.ChineseName("role", k.From), "-"), roleNames(p, k.To),
-			p.ChineseName("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
+		clocks.Row(clock.What.ZH, cmp.Or(p.ChineseName("role", clock.From), "-"), roleNames(p, clock.To),
+			p.ChineseName("via", clock.Via), start, dueText(p, clock.Due), clockState(e, clock, result.Now), clock.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
 		return err
@@ -279,14 +279,14 @@ func printResult(e command.Env, p *plan.Plan, c *examples.Result) error {
 		return err
 	}
 	var b strings.Builder
-	for _, event := range c.Case.Events {
+	for _, event := range result.Case.Events {
 		if verdict, ok := v.Verdicts[event.ID]; ok && verdict.Late {
 			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"),
 				p.ChineseName("event", event.What), verdict.By.Round(time.Minute)))
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(c.Refused)) {
-		r := c.Refused[id]
+	for _, id := range slices.Sorted(maps.Keys(result.Refused)) {
+		r := result.Refused[id]
 		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Reason)), r.Needs,
 			strings.Join(r.Missing, ", "), r.Clause))
 	}
@@ -328,15 +328,15 @@ func dueText(p *plan.Plan, d plan.Due) string {
 	return d.At.Format("2006-01-02 15:04")
 }
 
-func clockState(e command.Env, k eval.Clock, now time.Time) string {
+func clockState(e command.Env, clock eval.Clock, now time.Time) string {
 	switch {
-	case k.Done():
-		return e.Sprintf("done %s", k.Met.Format("01-02 15:04"))
-	case k.Late(now):
+	case clock.Done():
+		return e.Sprintf("done %s", clock.Met.Format("01-02 15:04"))
+	case clock.Late(now):
 		return e.T("late")
-	case k.Paused:
+	case clock.Paused:
 		return e.T("paused")
-	case k.May:
+	case clock.May:
 		return e.T("may")
 	}
 	return e.T("owed")
@@ -362,9 +362,9 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 			if err != nil {
 				return err
 			}
-			passed, known := 0, map[string]*plan.Plan{}
+			passed, planCache := 0, map[string]*plan.Plan{}
 			for _, file := range files {
-				diffs := playExample(file, *name, known)
+				diffs := playExample(file, *name, planCache)
 				if len(diffs) == 0 {
 					passed++
 				}
@@ -383,12 +383,12 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 	}
 }
 
-func playExample(file, name string, known map[string]*plan.Plan) []string {
+func playExample(file, name string, planCache map[string]*plan.Plan) []string {
 	s, err := readScenario(file)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	p, c, err := planOf(s, name, known)
+	p, c, err := planOf(s, name, planCache)
 	if err != nil {
 		return []string{err.Error()}
 	}
