@@ -135,6 +135,7 @@ func errorText(name string, err error) string {
 	return name + ": " + err.Error()
 }
 
+// planError shortens a list of problems in a plan to the first one and a count.
 func planError(err error) error {
 	var problems plan.Problems
 	if errors.As(err, &problems) && len(problems) > 1 {
@@ -262,6 +263,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")
 	for _, clock := range slices.Concat(v.Clocks, v.Registers) {
+		// Leave out periodic obligations that are already met.
 		if clock.Done() && clock.Period != "" {
 			continue
 		}
