@@ -16,7 +16,7 @@ import (
 )
 
 // checkAction returns a refusal if the caller may not take the action in the report's current state.
-func (svc *Service) checkAction(who Caller, c *workflow, action string) error {
+func (svc *Service) checkAction(who Caller, w *workflow, action string) error {
 	allowed := map[string][]string{
 		Draft:     {actionWrite, Recount, Discard, Submit},
 		Submitted: {Return, Review},
@@ -24,25 +24,25 @@ func (svc *Service) checkAction(who Caller, c *workflow, action string) error {
 		Issued:    {Send, Read, Correct},
 	}
 	switch {
-	case !slices.Contains(allowed[c.State], action):
-		return refusal("报告不在这一步，刷新后再看", "cannot "+action+" a report in the state "+c.State)
+	case !slices.Contains(allowed[w.State], action):
+		return refusal("报告不在这一步，刷新后再看", "cannot "+action+" a report in the state "+w.State)
 	case action == Read:
-		receivers, err := svc.receivers(who, c)
+		receivers, err := svc.receivers(who, w)
 		if err == nil && svc.owedReceipts(who, receivers) == nil {
 			return refusal("不欠回执", "you owe no receipt for it")
 		}
 		return err
-	case !who.Staff || c.Site != svc.Site:
-		return refusal("只有编写单位的人能改", "only the staff of "+c.Site.String()+" works on it")
-	case action == Send && svc.isSent(c):
+	case !who.Staff || w.Site != svc.Site:
+		return refusal("只有编写单位的人能改", "only the staff of "+w.Site.String()+" works on it")
+	case action == Send && svc.isSent(w):
 		return refusal("已经发出", "it has been sent")
 	case (action == Review || action == Issue) && !who.CanSign:
 		return refusal("要本人登录控制台签名", "a person signs it, in the console")
 	case action == Issue && !who.Leader:
 		return refusal("要由领导签发", "it takes the role leader to issue it")
-	case (action == Review || action == Issue) && c.Steps[0].Who.Name == who.Name:
+	case (action == Review || action == Issue) && w.Steps[0].Who.Name == who.Name:
 		return refusal("送审的人不能自己审签", "who has submitted it cannot approve it")
-	case (action == Review || action == Issue) && c.writtenBy(who.Name):
+	case (action == Review || action == Issue) && w.writtenBy(who.Name):
 		return refusal("撰写人不能自己审签", "who has written part of it cannot approve it")
 	}
 	return nil
@@ -61,26 +61,26 @@ func (w *workflow) writtenBy(account string) bool {
 
 // Act moves a report one step forward or back in its workflow, and returns the resulting report. After Correct that is
 // the new version, and after Discard the report as it was before deletion.
-func (svc *Service) Act(ctx context.Context, who Caller, id string, q Request) (View, error) {
+func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request) (View, error) {
 	r, err := svc.find(who, id)
 	if err == nil {
-		err = svc.checkAction(who, &r.Workflow, q.Action)
+		err = svc.checkAction(who, &r.Workflow, req.Action)
 	}
 	if err != nil {
 		return View{}, err
 	}
-	step := Step{Action: q.Action, Who: who.Person, At: time.Now(), Reason: strings.TrimSpace(q.Reason)}
-	if step.Reason == "" && (q.Action == Return || q.Action == Correct) {
+	step := Step{Action: req.Action, Who: who.Person, At: time.Now(), Reason: strings.TrimSpace(req.Reason)}
+	if step.Reason == "" && (req.Action == Return || req.Action == Correct) {
 		return View{}, refusal("要写明理由", "it takes a reason")
 	}
-	if q.Action == Submit {
-		if as, err := svc.submitID(&r.Workflow); err != nil {
+	if req.Action == Submit {
+		if newID, err := svc.submitID(&r.Workflow); err != nil {
 			return View{}, err
-		} else if as != id {
-			return svc.submitAs(ctx, who, r, as, step, q)
+		} else if newID != id {
+			return svc.submitAs(ctx, who, r, newID, step, req)
 		}
 	}
-	switch q.Action {
+	switch req.Action {
 	case Correct:
 		r.Workflow.Version++
 		return svc.begin(ctx, who, workflow{Head: r.Workflow.Head, Texts: r.Workflow.Texts, Returned: step})
@@ -92,8 +92,8 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, q Request) (
 	case Send:
 		err = svc.send(ctx, who, id)
 	default:
-		err = svc.update(ctx, who, id, q.Action, func(r *report) error { return svc.applyStep(ctx, r, step, q) })
-		if err == nil && q.Action == Issue {
+		err = svc.update(ctx, who, id, req.Action, func(r *report) error { return svc.applyStep(ctx, r, step, req) })
+		if err == nil && req.Action == Issue {
 			err = svc.send(ctx, who, id)
 		}
 	}
@@ -103,48 +103,48 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, q Request) (
 	return svc.View(who, id)
 }
 
-func (svc *Service) applyStep(ctx context.Context, r *report, step Step, q Request) error {
-	c := &r.Workflow
-	switch q.Action {
+func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Request) error {
+	w := &r.Workflow
+	switch req.Action {
 	case Recount:
 		return svc.recount(ctx, r)
 	case Return:
-		*c, r.Content = workflow{
-			Head:     c.Head,
-			Texts:    c.Texts,
-			Authors:  c.Authors,
+		*w, r.Content = workflow{
+			Head:     w.Head,
+			Texts:    w.Texts,
+			Authors:  w.Authors,
 			Returned: step,
 		}, &content{Stats: r.Content.Stats, Attachments: r.Content.Attachments}
-		c.State = Draft
+		w.State = Draft
 		return nil
 	case Submit:
-		c.Steps = []Step{step}
-		c.Issuer = cmp.Or(strings.TrimSpace(q.Issuer), c.Issuer)
-		return errors.Join(svc.setReceivers(c, q.Units), svc.freeze(ctx, r))
+		w.Steps = []Step{step}
+		w.Issuer = cmp.Or(strings.TrimSpace(req.Issuer), w.Issuer)
+		return errors.Join(svc.setReceivers(w, req.Units), svc.freeze(ctx, r))
 	}
-	statement := r.statement(len(c.Signatures))
-	if q.Digest != statement.Document.String() {
+	statement := r.statement(len(w.Signatures))
+	if req.Digest != statement.Document.String() {
 		return refusal("报告改过了，重新看过再签", "the document is not the one you have read: read it again")
 	}
 	s, err := svc.Sign(ctx, statement)
-	c.State, c.Steps, c.Signatures = map[string]string{Review: Reviewed, Issue: Issued}[q.Action],
-		append(c.Steps, step), append(c.Signatures, s)
+	w.State, w.Steps, w.Signatures = map[string]string{Review: Reviewed, Issue: Issued}[req.Action],
+		append(w.Steps, step), append(w.Signatures, s)
 	return err
 }
 
 // setReceivers determines the sites and units that must acknowledge the report.
-func (svc *Service) setReceivers(c *workflow, toUnits bool) error {
+func (svc *Service) setReceivers(w *workflow, toUnits bool) error {
 	sites, err := svc.Sites()
 	for _, s := range sites {
 		if s.Parent == svc.Site {
-			c.Receivers = append(c.Receivers, Receiver{Site: s.Code, Name: cmp.Or(s.Name, s.Code.String())})
+			w.Receivers = append(w.Receivers, Receiver{Site: s.Code, Name: cmp.Or(s.Name, s.Code.String())})
 		}
 	}
 	if err != nil || !toUnits {
 		return err
 	}
 	for _, u := range svc.Units() {
-		c.Receivers = append(c.Receivers, Receiver{Site: svc.Site, Unit: u.ID, Name: u.Name})
+		w.Receivers = append(w.Receivers, Receiver{Site: svc.Site, Unit: u.ID, Name: u.Name})
 	}
 	return nil
 }

@@ -35,9 +35,9 @@ func editionOf(id string) acts.Case {
 	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
 }
 
-func (svc *Service) isSent(c *workflow) bool {
-	held, _ := svc.Post.Holds(editionOf(c.ID)) // if the ledger is unreadable, sending reports the error
-	return held || time.Since(c.Steps[0].At) > editionTTL
+func (svc *Service) isSent(w *workflow) bool {
+	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // if the ledger is unreadable, sending reports the error
+	return held || time.Since(w.Steps[0].At) > editionTTL
 }
 
 func (svc *Service) send(ctx context.Context, who Caller, id string) error {
@@ -72,11 +72,11 @@ func (svc *Service) postEdition(ctx context.Context, r *report) error {
 }
 
 func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts.Draft) error {
-	if _, err := svc.Post.Append(ctx, action, drafts...); err != nil {
+	if _, err := svc.ActLog.Append(ctx, action, drafts...); err != nil {
 		return err
 	}
 	if err := svc.releaseExpiredEditions(ctx); err != nil {
-		svc.Post.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
+		svc.ActLog.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
 	}
 	svc.Settle(ctx)
 	return nil
@@ -86,7 +86,7 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	const batchSize = 1000
 	var old []acts.Act
-	_, err := svc.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
+	_, err := svc.ActLog.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
 		func(a acts.Act) {
 			a.Body = nil
 			if svc.Clock.Age(a.At) > editionTTL {
@@ -96,7 +96,7 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	if err != nil || old == nil {
 		return err
 	}
-	return svc.Post.Release(ctx, old)
+	return svc.ActLog.Release(ctx, old)
 }
 
 // errForged is treated like a missing report, but is also logged.
@@ -104,19 +104,19 @@ var errForged = fmt.Errorf("%w: the content received under its name is not trust
 
 // loadReceived returns another site's report, once all its parts have arrived.
 func (svc *Service) loadReceived(id string) (*report, error) {
-	place := editionOf(id)
-	held, err := svc.Post.Read(place)
+	edition := editionOf(id)
+	found, err := svc.ActLog.Read(edition)
 	if err != nil {
 		return nil, err
 	}
 	var parts [partsMax][]byte
 	count := 0
-	for _, a := range slices.Backward(held[0]) { // the earliest act for each part wins
-		if a.Origin == place.Home && len(a.Body) > 2 && a.Body[0] < a.Body[1] && a.Body[1] <= partsMax {
+	for _, a := range slices.Backward(found[0]) { // the earliest act for each part wins
+		if a.Origin == edition.Home && len(a.Body) > 2 && a.Body[0] < a.Body[1] && a.Body[1] <= partsMax {
 			parts[a.Body[0]], count = a.Body[2:], int(a.Body[1])
 		}
 	}
-	if place.Home == svc.Site || count == 0 ||
+	if edition.Home == svc.Site || count == 0 ||
 		slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
 		return nil, ErrUnknown
 	}
@@ -138,12 +138,12 @@ type inbox struct {
 }
 
 func (svc *Service) listReceived() (list []workflow, err error) {
-	in, fresh := &svc.inbox, map[string]bool{}
+	in, changed := &svc.inbox, map[string]bool{}
 	in.Lock()
 	defer in.Unlock()
-	after, err := svc.Post.Changes(in.after, func(c acts.Case, _ identity.Site) {
-		if c.Topic == topicEdition {
-			fresh[c.Key] = true
+	after, err := svc.ActLog.Changes(in.after, func(w acts.Case, _ identity.Site) {
+		if w.Topic == topicEdition {
+			changed[w.Key] = true
 		}
 	})
 	if err != nil {
@@ -152,7 +152,7 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	if in.reports == nil {
 		in.reports = map[string]workflow{}
 	}
-	for id := range fresh {
+	for id := range changed {
 		switch r, err := svc.loadReceived(id); {
 		case err == nil:
 			in.reports[id] = workflow{
@@ -161,15 +161,15 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 				Steps:     []Step{{At: r.Workflow.lastStep().At}},
 			}
 		case errors.Is(err, errForged):
-			svc.Post.Logger.Warn("a report of another site is not shown", "report", id, "error", err)
+			svc.ActLog.Logger.Warn("a report of another site is not shown", "report", id, "error", err)
 		case !errors.Is(err, ErrUnknown):
 			return nil, err
 		}
 	}
 	in.after = after
-	for id, c := range in.reports {
-		if held, err := svc.Post.Holds(editionOf(id)); held || err != nil {
-			list = append(list, c)
+	for id, w := range in.reports {
+		if held, err := svc.ActLog.Holds(editionOf(id)); held || err != nil {
+			list = append(list, w)
 		} else {
 			delete(in.reports, id)
 		}
@@ -179,9 +179,9 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 
 // relevantReceivers returns the receivers whose receipts concern this site: all receivers of its own report, and only
 // itself for another site's.
-func (svc *Service) relevantReceivers(c *workflow) (list []Receiver) {
-	for _, r := range c.Receivers {
-		if c.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
+func (svc *Service) relevantReceivers(w *workflow) (list []Receiver) {
+	for _, r := range w.Receivers {
+		if w.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
 			list = append(list, Receiver{Site: r.Site, Unit: r.Unit, Name: r.Name})
 		}
 	}
@@ -195,18 +195,18 @@ type receipt struct {
 
 // receivers returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
 // another site's name.
-func (svc *Service) receivers(who Caller, c *workflow) ([]Receiver, error) {
-	list := slices.DeleteFunc(svc.relevantReceivers(c), func(r Receiver) bool {
+func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
+	list := slices.DeleteFunc(svc.relevantReceivers(w), func(r Receiver) bool {
 		return !who.Staff && !svc.speaksFor(who, r)
 	})
-	var places []acts.Case
+	var receiptCases []acts.Case
 	waiting := map[[2]string]*Receiver{}
 	for i, r := range list {
-		places = append(places, acts.Case{Topic: topicReceipt, Home: r.Site, Key: c.ID})
+		receiptCases = append(receiptCases, acts.Case{Topic: topicReceipt, Home: r.Site, Key: w.ID})
 		waiting[[2]string{r.Site.String(), r.Unit}] = &list[i]
 	}
-	held, err := svc.Post.Read(slices.Compact(places)...)
-	for _, a := range slices.Concat(held...) {
+	found, err := svc.ActLog.Read(slices.Compact(receiptCases)...)
+	for _, a := range slices.Concat(found...) {
 		var rec receipt
 		if json.Unmarshal(a.Body, &rec) != nil {
 			continue
@@ -231,8 +231,8 @@ func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Recei
 	return list
 }
 
-func (svc *Service) acknowledge(ctx context.Context, who Caller, c *workflow) error {
-	receivers, err := svc.receivers(who, c)
+func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) error {
+	receivers, err := svc.receivers(who, w)
 	if err != nil {
 		return err
 	}
@@ -243,7 +243,7 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, c *workflow) er
 			return fmt.Errorf("write a receipt: %w", err)
 		}
 		drafts = append(drafts, acts.Draft{
-			Case:     acts.Case{Topic: topicReceipt, Home: svc.Site, Key: c.ID},
+			Case:     acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
 			Body:     body,
 			Unjudged: true,
 		})

@@ -76,7 +76,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 	if err != nil {
 		return Indicators{}, err
 	}
-	f, err := svc.Statistics(ctx, "", p, time.Now())
+	summary, err := svc.Statistics(ctx, "", p, time.Now())
 	if err != nil {
 		return Indicators{}, err
 	}
@@ -88,41 +88,41 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 	if err != nil {
 		return Indicators{}, err
 	}
-	v, err := svc.Directory()
+	dir, err := svc.Directory()
 	if err != nil {
 		return Indicators{}, err
 	}
-	n, now := f.Total, time.Now()
-	return Indicators{Period: p, Missing: f.Missing, Groups: []IndicatorGroup{
+	totals, now := summary.Total, time.Now()
+	return Indicators{Period: p, Missing: summary.Missing, Groups: []IndicatorGroup{
 		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
 			ratioOf("台账按期率", "Registers not overdue", registers,
 				func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
 					return !slices.ContainsFunc(r.Clocks, func(k cases.Clock) bool { return k.State == cases.Overdue })
 				}),
-			ratioOf("责任人备案率", "Units with a filed leader and responder", v.Units,
+			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units,
 				func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
-					return len(v.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
-						len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
+					return len(dir.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
+						len(dir.FiledAs(u.ID, directory.FiledResponder)) > 0
 				}),
-			ratioIndicator("事件规范报告率", "Incidents reported properly", n[stats.Incidents]-n[stats.Faulty],
-				n[stats.Incidents]),
+			ratioIndicator("事件规范报告率", "Incidents reported properly", totals[stats.Incidents]-totals[stats.Faulty],
+				totals[stats.Incidents]),
 		}},
 		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
-			ratioOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).IsComplete),
-			ratioOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool {
+			ratioOf("资产信息完整率", "Assets with all six attributes", dir.Assets, nil, (*directory.Asset).IsComplete),
+			ratioOf("资产按期核对率", "Assets checked within a month", dir.Assets, nil, func(a *directory.Asset) bool {
 				return !a.IsOverdue(now)
 			}),
 		}},
 		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
-			ratioIndicator("工单办结率", "Tickets closed", n[stats.Closed], n[stats.Tickets]),
-			ratioIndicator("工单按期率", "Tickets not late", n[stats.Tickets]-n[stats.Late], n[stats.Tickets]),
-			valueIndicator("平均发现用时（分钟）", "Mean minutes to detect", minutesText(f.Detect)),
-			valueIndicator("平均响应用时（分钟）", "Mean minutes to respond", minutesText(f.Respond)),
+			ratioIndicator("工单办结率", "Tickets closed", totals[stats.Closed], totals[stats.Tickets]),
+			ratioIndicator("工单按期率", "Tickets not late", totals[stats.Tickets]-totals[stats.Late], totals[stats.Tickets]),
+			valueIndicator("平均发现用时（分钟）", "Mean minutes to detect", minutesText(summary.Detect)),
+			valueIndicator("平均响应用时（分钟）", "Mean minutes to respond", minutesText(summary.Respond)),
 		}},
 		{cases.Word{ZH: "安全态势指标", EN: "Posture"}, []Indicator{
 			valueIndicator("态势得分", "Posture score", scoreText(score)),
-			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", n[stats.Fixed], n[stats.Fixed]+n[stats.Findings]),
-			valueIndicator("重大以上事件", "Major incidents", strconv.FormatInt(n[stats.Major], 10)),
+			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", totals[stats.Fixed], totals[stats.Fixed]+totals[stats.Findings]),
+			valueIndicator("重大以上事件", "Major incidents", strconv.FormatInt(totals[stats.Major], 10)),
 		}},
 	}}, nil
 }

@@ -34,38 +34,38 @@ func (svc *Service) Run(
 			err = errors.Join(err, send(ctx, list...))
 		}
 		if err != nil && ctx.Err() == nil {
-			svc.Post.Logger.Warn("report notifications are delayed", "error", err)
+			svc.ActLog.Logger.Warn("report notifications are delayed", "error", err)
 		}
 	}
 }
 
 func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 	own, err := svc.listOwn()
-	others, errPost := svc.listReceived()
+	others, errReceived := svc.listReceived()
 	officer := notify.Address{Post: duty.Officer}
 	leader := notify.Address{Post: duty.Leader}
-	for _, c := range append(own, others...) {
-		last := c.lastStep()
+	for _, w := range append(own, others...) {
+		last := w.lastStep()
 		if time.Since(last.At).Abs() > notifyWindow {
 			continue
 		}
 		m := notify.Message{
-			Key:  fmt.Sprint("report/", c.ID, "/", c.State, "/", last.At.Unix()),
+			Key:  fmt.Sprint("report/", w.ID, "/", w.State, "/", last.At.Unix()),
 			Kind: "report",
-			Body: notify.Text(c.Title),
-			Link: "/reports/" + c.ID,
+			Body: notify.Text(w.Title),
+			Link: "/reports/" + w.ID,
 		}
 		switch {
-		case c.State == Issued:
-			m.Title = notify.Text{ZH: c.Issuer + "发来报告，阅后回执", EN: "A report of " + c.Issuer + " asks for your receipt"}
-			for _, r := range c.Receivers {
+		case w.State == Issued:
+			m.Title = notify.Text{ZH: w.Issuer + "发来报告，阅后回执", EN: "A report of " + w.Issuer + " asks for your receipt"}
+			for _, r := range w.Receivers {
 				if r.Unit != "" {
 					m.To = append(m.To, notify.Address{Unit: r.Unit})
 				} else if r.Site == svc.Site {
 					m.To = append(m.To, officer)
 				}
 			}
-		case c.State != Draft:
+		case w.State != Draft:
 			m.Title = notify.Text{ZH: "报告等待审签", EN: "A report waits for a signature"}
 			m.To = []notify.Address{leader}
 		case last.Action == Return:
@@ -76,7 +76,7 @@ func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 			list = append(list, m)
 		}
 	}
-	return list, errors.Join(err, errPost)
+	return list, errors.Join(err, errReceived)
 }
 
 func (w *workflow) lastStep() Step {

@@ -21,26 +21,26 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	if r.Content.Frozen != nil {
 		return r.Content.Frozen
 	}
-	c, f := &r.Workflow, &r.Content.Stats
-	_, masthead := titleOf(c.Period)
+	w, summary := &r.Workflow, &r.Content.Stats
+	_, masthead := titleOf(w.Period)
 	d := &printdoc.Document{
 		Marking:  "内部资料",
 		Masthead: masthead,
-		Issuer:   c.Issuer,
+		Issuer:   w.Issuer,
 		Date:     printdoc.Date(now),
-		Title:    c.Title.ZH,
+		Title:    w.Title.ZH,
 	}
-	d.Number = textIf(int64(c.Period.Number), fmt.Sprintf("第 %d 期", c.Period.Number)) +
-		textIf(int64(c.Version-1), fmt.Sprintf("（更正，第 %d 版）", c.Version))
+	d.Number = textIf(int64(w.Period.Number), fmt.Sprintf("第 %d 期", w.Period.Number)) +
+		textIf(int64(w.Version-1), fmt.Sprintf("（更正，第 %d 版）", w.Version))
 	tables := 0
 	for i, s := range r.sections() {
 		d.Blocks = append(d.Blocks, printdoc.Block{Heading: string([]rune("一二三四五六七八九十")[i]) + "、" + s.Title.ZH},
-			printdoc.Block{Text: Fill(s.Body, numbers(f))})
+			printdoc.Block{Text: Fill(s.Body, numbers(summary))})
 		if i == 0 {
-			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(f)}},
-				printdoc.Block{Chart: dailyChart(f)})
+			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(summary)}},
+				printdoc.Block{Chart: dailyChart(summary)})
 		}
-		for _, t := range sections()[i].tablesOf(f) {
+		for _, t := range sections()[i].tablesOf(summary) {
 			if len(t.Rows) > 0 {
 				tables++
 				t.Caption = fmt.Sprintf("表 %d　%s", tables, t.Caption)
@@ -55,30 +55,30 @@ func (r *report) document(now time.Time) *printdoc.Document {
 }
 
 // coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
-func coverageNote(f *stats.Summary) string {
+func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
-	return "注：统计期 " + f.Period.From.Format(minute) + " 至 " + f.Until.Add(-1).In(stats.Beijing()).Format(minute) +
+	return "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + summary.Until.Add(-1).In(stats.Beijing()).Format(minute) +
 		"，不含演练。" +
-		textIf(int64(len(f.Missing)), strings.Join(f.Missing, "、")+"没有完整应答，数据不全。") +
-		textIf(int64(len(f.Kept)), f.Kept+" 以前的告警已过保存期限，可能不全。")
+		textIf(int64(len(summary.Missing)), strings.Join(summary.Missing, "、")+"没有完整应答，数据不全。") +
+		textIf(int64(len(summary.Kept)), summary.Kept+" 以前的告警已过保存期限，可能不全。")
 }
 
-func dailyChart(f *stats.Summary) *printdoc.Chart {
-	if f.Total[stats.High] == 0 || len(f.Days) < 2 {
+func dailyChart(summary *stats.Summary) *printdoc.Chart {
+	if summary.Total[stats.High] == 0 || len(summary.Days) < 2 {
 		return nil
 	}
 	c := &printdoc.Chart{Caption: "图 1　每日高危以上告警（条）"}
-	for _, day := range f.Days {
+	for _, day := range summary.Days {
 		c.Bars = append(c.Bars, printdoc.Bar{Label: day.Name, Value: day.Count})
 	}
 	return c
 }
 
-func (s section) tablesOf(f *stats.Summary) []printdoc.Table {
+func (s section) tablesOf(summary *stats.Summary) []printdoc.Table {
 	if s.tables == nil {
 		return nil
 	}
-	return s.tables(f)
+	return s.tables(summary)
 }
 
 // columnsMax is how many columns fit on a page. A wider register is printed with a row for each field.
@@ -99,14 +99,14 @@ func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	return t
 }
 
-func riskTables(f *stats.Summary) []printdoc.Table {
-	tables := []printdoc.Table{kindsTable(f)}
-	if f.Risk == nil {
+func riskTables(summary *stats.Summary) []printdoc.Table {
+	tables := []printdoc.Table{kindsTable(summary)}
+	if summary.Risk == nil {
 		return tables
 	}
-	table := func(caption, of string, rows []stats.RiskRow, scored bool) {
-		t := printdoc.Table{Caption: caption, Columns: []string{of, "待修复漏洞", "危急", "高危", "中危", "低危"}}
-		total := f.Risk.Total
+	table := func(caption, rowHeading string, rows []stats.RiskRow, scored bool) {
+		t := printdoc.Table{Caption: caption, Columns: []string{rowHeading, "待修复漏洞", "危急", "高危", "中危", "低危"}}
+		total := summary.Risk.Total
 		total.Name = "合计"
 		if scored {
 			t.Columns = append(t.Columns, "态势得分")
@@ -120,19 +120,19 @@ func riskTables(f *stats.Summary) []printdoc.Table {
 		}
 		tables = append(tables, t)
 	}
-	table("各地区漏洞和态势（统计时）", "地区", f.Risk.Regions, true)
-	if len(f.Risk.Units) > 0 {
-		table("各单位漏洞（统计时）", "单位", f.Risk.Units, false)
+	table("各地区漏洞和态势（统计时）", "地区", summary.Risk.Regions, true)
+	if len(summary.Risk.Units) > 0 {
+		table("各单位漏洞（统计时）", "单位", summary.Risk.Units, false)
 	}
 	return tables
 }
 
-func countsTable(of string, rows []stats.Row, total stats.Counts) printdoc.Table {
+func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printdoc.Table {
 	measures := []string{
 		stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed,
 		stats.Tickets, stats.Closed, stats.Late, stats.Incidents,
 	}
-	t := printdoc.Table{Caption: "各" + of + "情况", Columns: []string{of}}
+	t := printdoc.Table{Caption: "各" + rowHeading + "情况", Columns: []string{rowHeading}}
 	for _, m := range measures {
 		t.Columns = append(t.Columns, measureName(m))
 	}
@@ -146,31 +146,31 @@ func countsTable(of string, rows []stats.Row, total stats.Counts) printdoc.Table
 	return t
 }
 
-func kindsTable(f *stats.Summary) printdoc.Table {
+func kindsTable(summary *stats.Summary) printdoc.Table {
 	t := printdoc.Table{Caption: "较多的告警类型", Columns: []string{"类型", "告警", "占比"}}
-	for _, k := range f.Kinds {
-		t.Rows = append(t.Rows, []string{k.Name, printdoc.Count(k.Count), percent(k.Count, f.Total[stats.Alerts])})
+	for _, k := range summary.Kinds {
+		t.Rows = append(t.Rows, []string{k.Name, printdoc.Count(k.Count), percent(k.Count, summary.Total[stats.Alerts])})
 	}
 	return t
 }
 
-func incidentTable(f *stats.Summary) printdoc.Table {
-	return itemTable("安全事件", f.Incidents, f.Total[stats.Incidents], "等级", func(i stats.Item) string {
+func incidentTable(summary *stats.Summary) printdoc.Table {
+	return itemTable("安全事件", summary.Incidents, summary.Total[stats.Incidents], "等级", func(i stats.Item) string {
 		return cmp.Or(i.Level.Name.ZH, "未定级")
 	})
 }
 
-func pendingTable(f *stats.Summary) printdoc.Table {
-	return itemTable("未办结的工单", f.Pending, f.Total[stats.Tickets]-f.Total[stats.Closed],
+func pendingTable(summary *stats.Summary) printdoc.Table {
+	return itemTable("未办结的工单", summary.Pending, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
 			return cmp.Or(textIf(int64(i.Late), "超期"), "未到")
 		})
 }
 
 func itemTable(
-	caption string, items []stats.Item, all int64, column string, cell func(stats.Item) string,
+	caption string, items []stats.Item, total int64, column string, cell func(stats.Item) string,
 ) printdoc.Table {
-	caption += textIf(all-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", all, len(items)))
+	caption += textIf(total-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", total, len(items)))
 	t := printdoc.Table{Caption: caption, Columns: []string{"编号", "日期", "名称", "单位", column, "进度"}}
 	for _, i := range items {
 		t.Rows = append(t.Rows, []string{

@@ -11,25 +11,25 @@ import (
 const restoreMark = "-r"
 
 // submitID returns the ID under which a draft is submitted.
-func (svc *Service) submitID(c *workflow) (string, error) {
+func (svc *Service) submitID(w *workflow) (string, error) {
 	if svc.Restored == nil {
-		return c.ID, nil
+		return w.ID, nil
 	}
 	at, err := svc.Restored()
-	if err != nil || !c.Period.From.Before(at) {
-		return c.ID, err
+	if err != nil || !w.Period.From.Before(at) {
+		return w.ID, err
 	}
-	plain, _, _ := strings.Cut(c.ID, restoreMark)
+	plain, _, _ := strings.Cut(w.ID, restoreMark)
 	return plain + restoreMark + strconv.FormatInt(at.UnixMilli(), 36), nil
 }
 
 // submitAs submits a draft under another ID, and discards it under its own.
 func (svc *Service) submitAs(
-	ctx context.Context, who Caller, r *report, id string, step Step, q Request,
+	ctx context.Context, who Caller, r *report, id string, step Step, req Request,
 ) (View, error) {
 	draft := *r
 	r.Workflow.ID, r.revision = id, 0
-	if err := svc.applyStep(ctx, r, step, q); err != nil {
+	if err := svc.applyStep(ctx, r, step, req); err != nil {
 		return View{}, err
 	}
 	if err := svc.commit(ctx, Submit, r, nil); err != nil {
@@ -44,9 +44,9 @@ func (svc *Service) submitAs(
 // markedID returns the ID under which a report was submitted after a restore, or else the plain one.
 func (svc *Service) markedID(plain string) (string, error) {
 	all, err := svc.listOwn()
-	for _, c := range all {
-		if strings.HasPrefix(c.ID, plain+restoreMark) {
-			return c.ID, nil
+	for _, w := range all {
+		if strings.HasPrefix(w.ID, plain+restoreMark) {
+			return w.ID, nil
 		}
 	}
 	return plain, err

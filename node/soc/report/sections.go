@@ -25,18 +25,18 @@ type section struct {
 func sections() []section {
 	return []section{
 		{"overview", "总体情况", "Overview", suggestOverview, nil},
-		{"regions", "分地区情况", "By region", suggestRegions, func(f *stats.Summary) []printdoc.Table {
-			return []printdoc.Table{countsTable("地区", f.Regions, f.Total)}
+		{"regions", "分地区情况", "By region", suggestRegions, func(summary *stats.Summary) []printdoc.Table {
+			return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
 		}},
-		{"units", "分单位情况", "By unit", suggestUnits, func(f *stats.Summary) []printdoc.Table {
-			return []printdoc.Table{countsTable("单位", f.Units, f.Total)}
+		{"units", "分单位情况", "By unit", suggestUnits, func(summary *stats.Summary) []printdoc.Table {
+			return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
 		}},
 		{
 			"incidents",
 			"安全事件",
 			"Incidents",
 			suggestIncidents,
-			func(f *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(f)} },
+			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(summary)} },
 		},
 		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
 		{
@@ -44,7 +44,7 @@ func sections() []section {
 			"整改跟踪",
 			"Rectification",
 			suggestFixes,
-			func(f *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(f)} },
+			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(summary)} },
 		},
 		{"next", "下一步措施", "Next steps", nil, nil},
 	}
@@ -112,11 +112,11 @@ func measureName(m string) string {
 
 const none = "–"
 
-func numbers(f *stats.Summary) (list []Number) {
+func numbers(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
-		list = append(list, Number{measureName(m), printdoc.Count(f.Total[m]), m})
+		list = append(list, Number{measureName(m), printdoc.Count(summary.Total[m]), m})
 	}
-	if r := f.Risk; r != nil {
+	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
 			Number{
 				Name:  "高危以上漏洞",
@@ -124,16 +124,16 @@ func numbers(f *stats.Summary) (list []Number) {
 			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}
 	change := "持平"
-	if more := f.Total[stats.Alerts] - f.Before; more > 0 {
-		change = "增加 " + percent(more, f.Before)
+	if more := summary.Total[stats.Alerts] - summary.Before; more > 0 {
+		change = "增加 " + percent(more, summary.Before)
 	} else if more < 0 {
-		change = "减少 " + percent(-more, f.Before)
+		change = "减少 " + percent(-more, summary.Before)
 	}
 	return append(list,
-		Number{"办结率", percent(f.Total[stats.Closed], f.Total[stats.Tickets]), stats.Closed},
-		Number{Name: "上期告警", Value: printdoc.Count(f.Before)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: durationText(f.Detect)}, Number{Name: "平均响应用时", Value: durationText(f.Respond)},
-		Number{Name: "平均办结用时", Value: durationText(f.Close)},
+		Number{"办结率", percent(summary.Total[stats.Closed], summary.Total[stats.Tickets]), stats.Closed},
+		Number{Name: "上期告警", Value: printdoc.Count(summary.Before)}, Number{Name: "比上期", Value: change},
+		Number{Name: "平均发现用时", Value: durationText(summary.Detect)}, Number{Name: "平均响应用时", Value: durationText(summary.Respond)},
+		Number{Name: "平均办结用时", Value: durationText(summary.Close)},
 	)
 }
 
@@ -177,13 +177,13 @@ func Fill(text string, list []Number) string {
 
 // sections returns the report's sections with their current texts.
 func (r *report) sections() (list []Section) {
-	f := &r.Content.Stats
+	summary := &r.Content.Stats
 	for _, def := range sections() {
 		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
 		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {
-			s.Body = def.suggest(f)
+			s.Body = def.suggest(summary)
 		}
-		if unknown := placeholder.FindString(Fill(s.Body, numbers(f))); unknown != "" {
+		if unknown := placeholder.FindString(Fill(s.Body, numbers(summary))); unknown != "" {
 			s.Gap = cases.Word{
 				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",
 				EN: fmt.Sprintf("%s in %q names no number", unknown, def.en),
@@ -218,42 +218,42 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
 }
 
-func suggestOverview(f *stats.Summary) string {
-	return "本期监测到告警 {告警} 条，" + textIf(f.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
-		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(f.Total[stats.Warnings], "发布预警 {预警} 次。")
+func suggestOverview(summary *stats.Summary) string {
+	return "本期监测到告警 {告警} 条，" + textIf(summary.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
+		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(summary.Total[stats.Warnings], "发布预警 {预警} 次。")
 }
 
-func suggestRegions(f *stats.Summary) string {
-	return textIf(int64(len(f.Regions)-1),
-		topRowsSentence("告警较多的是", f.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", f.Regions, stats.Incidents))
+func suggestRegions(summary *stats.Summary) string {
+	return textIf(int64(len(summary.Regions)-1),
+		topRowsSentence("告警较多的是", summary.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents))
 }
 
-func suggestUnits(f *stats.Summary) string {
-	return topRowsSentence("高危以上告警较多的是", f.Units, stats.High)
+func suggestUnits(summary *stats.Summary) string {
+	return topRowsSentence("高危以上告警较多的是", summary.Units, stats.High)
 }
 
-func suggestIncidents(f *stats.Summary) string {
-	if f.Total[stats.Incidents] == 0 {
+func suggestIncidents(summary *stats.Summary) string {
+	if summary.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
-	return "本期发生安全事件 {事件} 起" + textIf(f.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
-		"。" + textIf(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+	return "本期发生安全事件 {事件} 起" + textIf(summary.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
+		"。" + textIf(summary.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
-func suggestRisks(f *stats.Summary) string {
+func suggestRisks(summary *stats.Summary) string {
 	now := ""
-	if f.Risk != nil {
+	if summary.Risk != nil {
 		now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
-		if f.Risk.Total.Score != nil {
+		if summary.Risk.Total.Score != nil {
 			now += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", f.Units, stats.Unfixed) +
-		topRowsSentence("安全事件较多的是", f.Units, stats.Incidents)
+	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
+		topRowsSentence("安全事件较多的是", summary.Units, stats.Incidents)
 }
 
-func suggestFixes(f *stats.Summary) string {
-	return "本期开出工单 {工单} 张" + textIf(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
-		"。" + topRowsSentence("超期较多的是", f.Units, stats.Late) +
-		textIf(f.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(f.Close.Cases, "，{平均办结用时}办结")+"。")
+func suggestFixes(summary *stats.Summary) string {
+	return "本期开出工单 {工单} 张" + textIf(summary.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
+		"。" + topRowsSentence("超期较多的是", summary.Units, stats.Late) +
+		textIf(summary.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
 }

@@ -27,7 +27,7 @@ type Service struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
 	Settle func(context.Context) // waits until this node has applied all committed commands
-	Post   *acts.Log
+	ActLog *acts.Log
 	Clock  *clockguard.Guard
 	Trust  assertion.Trust
 	Mask   func(string) string // masks text by the site's policy for outgoing data
@@ -58,26 +58,26 @@ const listMax = 300
 // List returns the newest reports that the caller may read: the site's own and those from above, or those from below.
 func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 	own, err := svc.listOwn()
-	others, errPost := svc.listReceived()
-	if err := errors.Join(err, errPost); err != nil {
+	others, errReceived := svc.listReceived()
+	if err := errors.Join(err, errReceived); err != nil {
 		return nil, err
 	}
-	all := slices.DeleteFunc(append(own, others...), func(c workflow) bool {
-		return !svc.canRead(who, &c) || svc.Tree.Above(svc.Site, c.Site) != below
+	all := slices.DeleteFunc(append(own, others...), func(w workflow) bool {
+		return !svc.canRead(who, &w) || svc.Tree.Above(svc.Site, w.Site) != below
 	})
 	slices.SortFunc(all, func(a, b workflow) int {
 		return cmp.Or(b.Period.From.Compare(a.Period.From), b.Version-a.Version, cmp.Compare(a.ID, b.ID))
 	})
 	list := []Entry{}
-	for _, c := range all[:min(len(all), listMax)] {
-		receivers, err := svc.receivers(who, &c)
+	for _, w := range all[:min(len(all), listMax)] {
+		receivers, err := svc.receivers(who, &w)
 		if err != nil {
 			return nil, err
 		}
 		e := Entry{
-			Head:      c.Head,
+			Head:      w.Head,
 			Receivers: len(receivers),
-			Unread:    c.State == Issued && svc.owedReceipts(who, receivers) != nil,
+			Unread:    w.State == Issued && svc.owedReceipts(who, receivers) != nil,
 		}
 		e.Receipts = len(slices.DeleteFunc(receivers, func(r Receiver) bool { return r.Read.IsZero() }))
 		list = append(list, e)
@@ -87,10 +87,10 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 
 // canRead reports whether the caller may read a report. A unit's user may read only reports that were issued to that
 // unit.
-func (svc *Service) canRead(who Caller, c *workflow) bool {
+func (svc *Service) canRead(who Caller, w *workflow) bool {
 	return who.Staff ||
-		c.State == Issued && c.Site == svc.Site &&
-			slices.ContainsFunc(c.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
+		w.State == Issued && w.Site == svc.Site &&
+			slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
 }
 
 func (svc *Service) find(who Caller, id string) (*report, error) {
@@ -110,20 +110,20 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	c, f := &r.Workflow, &r.Content.Stats
+	w, summary := &r.Workflow, &r.Content.Stats
 	v := View{
-		Head:        c.Head,
-		Stats:       *f,
+		Head:        w.Head,
+		Stats:       *summary,
 		Attachments: r.Content.Attachments,
 		Sections:    r.sections(),
-		Numbers:     numbers(f),
-		Steps:       c.Steps,
-		Returned:    c.Returned,
+		Numbers:     numbers(summary),
+		Steps:       w.Steps,
+		Returned:    w.Returned,
 	}
 	v.Digest = r.document(time.Now()).Digest().String()
 	v.May = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
-		func(a string) bool { return svc.checkAction(who, c, a) != nil })
-	v.Receivers, err = svc.receivers(who, c)
+		func(a string) bool { return svc.checkAction(who, w, a) != nil })
+	v.Receivers, err = svc.receivers(who, w)
 	return v, err
 }
 
@@ -162,40 +162,40 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 	})
 }
 
-func (svc *Service) begin(ctx context.Context, who Caller, c workflow) (View, error) {
-	c.State, c.ID = Draft, fmt.Sprintf("%s-%s", svc.Site, c.Period.Name)+
-		textIf(int64(c.Version-1), fmt.Sprint("-v", c.Version))
-	if err := svc.checkAction(who, &c, Recount); err != nil {
+func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, error) {
+	w.State, w.ID = Draft, fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)+
+		textIf(int64(w.Version-1), fmt.Sprint("-v", w.Version))
+	if err := svc.checkAction(who, &w, Recount); err != nil {
 		return View{}, err
 	}
-	id, err := svc.markedID(c.ID)
+	id, err := svc.markedID(w.ID)
 	if err != nil {
 		return View{}, err
 	}
 	if v, err := svc.View(who, id); !errors.Is(err, ErrUnknown) {
 		return v, err
 	}
-	r := &report{Workflow: c}
+	r := &report{Workflow: w}
 	if err := svc.recount(ctx, r); err != nil {
 		return View{}, err
 	}
 	if err := svc.commit(ctx, "begin", r, nil); err != nil && !isConflict(err) {
 		return View{}, err
 	}
-	return svc.View(who, c.ID)
+	return svc.View(who, w.ID)
 }
 
 func (svc *Service) recount(ctx context.Context, r *report) error {
-	f, err := svc.Count(ctx, r.Workflow.Period, time.Now())
+	summary, err := svc.Count(ctx, r.Workflow.Period, time.Now())
 	if err != nil {
 		return err
 	}
-	for i, k := range f.Kinds {
-		f.Kinds[i].Name = cmp.Or(categoryNames()[k.Name], k.Name)
+	for i, k := range summary.Kinds {
+		summary.Kinds[i].Name = cmp.Or(categoryNames()[k.Name], k.Name)
 	}
 	p := r.Workflow.Period
 	attachments, err := svc.Registers.Attachments(ctx, cmp.Or(p.Purpose, p.Kind), p.From)
-	r.Content = &content{Stats: *f, Attachments: attachments}
+	r.Content = &content{Stats: *summary, Attachments: attachments}
 	return err
 }
 
@@ -227,12 +227,12 @@ const (
 
 // Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and
 // the new ones are appended.
-func (svc *Service) Write(ctx context.Context, who Caller, id, name string, e Edit) (View, error) {
-	if !slices.ContainsFunc(sections(), func(s section) bool { return s.id == name }) {
+func (svc *Service) Write(ctx context.Context, who Caller, id, sectionID string, e Edit) (View, error) {
+	if !slices.ContainsFunc(sections(), func(s section) bool { return s.id == sectionID }) {
 		return View{}, ErrUnknown
 	}
 	if err := svc.update(ctx, who, id, actionWrite, func(r *report) error {
-		old := r.Workflow.Texts[name]
+		old := r.Workflow.Texts[sectionID]
 		text := Text{Body: e.Body, Version: old.Version + 1, Who: who.Person, At: time.Now()}
 		if e.Seen != old.Version && e.Body != old.Body {
 			theirs := strings.Split(old.Body, "\n")
@@ -245,7 +245,7 @@ func (svc *Service) Write(ctx context.Context, who Caller, id, name string, e Ed
 		if len(text.Body) > textBytesMax {
 			return refusal("和别人写的合起来太长，先删减", "together with what others have written it is too long: shorten it")
 		}
-		r.Workflow.Texts[name] = text
+		r.Workflow.Texts[sectionID] = text
 		if !slices.Contains(r.Workflow.Authors, who.Name) {
 			r.Workflow.Authors = append(r.Workflow.Authors, who.Name)
 		}

@@ -87,7 +87,7 @@ func newSite(t *testing.T, code identity.Site, ca, root *linktest.CA) *site {
 		Ledger:  fsmtest.OpenTable(t, spec()).Handle,
 		Sealer:  sealer,
 		Trust:   identity.NewTrust(root.Chain[0]),
-		Post: &acts.Log{
+		ActLog: &acts.Log{
 			Site:    code,
 			Ledger:  post.Handle,
 			Sealer:  sealer,
@@ -115,10 +115,10 @@ func inTree(t *testing.T, f func(t *testing.T, above, below *site)) {
 		root := linktest.Root(t, city)
 		above, below := newSite(t, city, root, root), newSite(t, county, root.Child(t, county), root)
 		line := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
-			return above.Post.Serve(ctx, c, identity.Peer{Site: county})
+			return above.ActLog.Serve(ctx, c, identity.Peer{Site: county})
 		})
 		var running sync.WaitGroup
-		running.Go(func() { _ = below.Post.Uplink(t.Context(), city, line.Open) })
+		running.Go(func() { _ = below.ActLog.Uplink(t.Context(), city, line.Open) })
 		t.Cleanup(func() { line.Close(); running.Wait() })
 		f(t, above, below)
 	})

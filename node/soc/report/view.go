@@ -71,12 +71,12 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 func (svc *Service) listOwn() (list []workflow, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, id := range reportIDs(b) {
-			var c workflow
+			var w workflow
 			stored, err := recordOf(b, id)
-			if err := errors.Join(err, svc.unseal(prefixWorkflow+id, stored.Workflow, &c)); err != nil {
+			if err := errors.Join(err, svc.unseal(prefixWorkflow+id, stored.Workflow, &w)); err != nil {
 				return err
 			}
-			list = append(list, c)
+			list = append(list, w)
 		}
 		return nil
 	})

@@ -59,8 +59,8 @@ func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name: "reports",
-Hooks: &m.Hooks,
+		Name:  "reports",
+		Hooks: &m.Hooks,
 		Tables: []module.Table{
 			{
 				Name:  schema.TableReports,
@@ -121,7 +121,7 @@ func (m *Module) newService() *report.Service {
 		Ledger:    m.Table(schema.TableReports),
 		Sealer:    m.Cred.Sealer,
 		Settle:    m.Settle,
-		Post:      m.cases.Engine.Log,
+		ActLog:    m.cases.Engine.Log,
 		Trust:     m.Cred.Trust,
 		Mask:      m.cases.Engine.Mask,
 		Units:     func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
