@@ -103,12 +103,14 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request)
 	return svc.View(who, id)
 }
 
+// applyStep applies Recount, Return, Submit, Review or Issue to r in memory.
 func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Request) error {
 	w := &r.Workflow
 	switch req.Action {
 	case Recount:
 		return svc.recount(ctx, r)
 	case Return:
+		// Drop the steps, signatures, receivers and the frozen document.
 		*w, r.Content = workflow{
 			Head:     w.Head,
 			Texts:    w.Texts,
@@ -122,6 +124,7 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Req
 		w.Issuer = cmp.Or(strings.TrimSpace(req.Issuer), w.Issuer)
 		return errors.Join(svc.setReceivers(w, req.Units), svc.freeze(ctx, r))
 	}
+	// The action is Review or Issue. Each adds one signature.
 	statement := r.statement(len(w.Signatures))
 	if req.Digest != statement.Document.String() {
 		return refusal("报告改过了，重新看过再签", "the document is not the one you have read: read it again")
@@ -149,6 +152,8 @@ func (svc *Service) setReceivers(w *workflow, toUnits bool) error {
 	return nil
 }
 
+// freeze recounts the report, fixes its texts and its printable document, and marks it as submitted. It refuses if a
+// section is incomplete.
 func (svc *Service) freeze(ctx context.Context, r *report) error {
 	if err := svc.recount(ctx, r); err != nil {
 		return err
@@ -174,7 +179,7 @@ func (r *report) statement(n int) signature.Statement {
 	return s
 }
 
-// headBytesMax limits the size of a head that another site can put into lists.
+// headBytesMax limits the size of the Head of another site's report, because it is shown in lists.
 const headBytesMax = 1 << 10
 
 // verify returns an error unless the report was reviewed and issued by its own site.
@@ -182,7 +187,7 @@ func (r *report) verify(id string, trust assertion.Trust) error {
 	if r.Workflow.ID != id || r.Workflow.Site != editionOf(id).Home || len(fmt.Sprint(r.Workflow.Head)) > headBytesMax {
 		return errors.New("its header does not match this report")
 	}
-	// some times decode but do not encode, and one would break the list
+	// Some time values decode from JSON but cannot be encoded again. One of them would break the whole list of reports.
 	if _, err := json.Marshal(r.Workflow); err != nil {
 		return err
 	}

@@ -15,10 +15,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Topics in the log of acts. The key is a report's ID. An edition is an issued report as it is sent to other sites.
+// Topics in the log of acts, which is the log that sites exchange along the tree. An entry (an act) is filed under a
+// topic, a home site and a key. Here the key is a report's ID. An edition is an issued report as it is sent to other
+// sites.
 const (
-	// its home is the issuing site; a body holds the part number, the number of parts, and that part of the packed
-	// report
+	// The home of an edition is the issuing site. Each act's body holds one byte for the part number, one for the
+	// number of parts, and then that part of the packed report.
 	topicEdition = acts.Down + "report"
 	topicReceipt = "report.read" // its home is the site that read the report
 )
@@ -35,6 +37,7 @@ func editionOf(id string) acts.Case {
 	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
 }
 
+// isSent reports whether an issued report is in the log of acts, or is so old that its edition has expired.
 func (svc *Service) isSent(w *workflow) bool {
 	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // if the ledger is unreadable, sending reports the error
 	return held || time.Since(w.Steps[0].At) > editionTTL
@@ -218,6 +221,8 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 	return list, err
 }
 
+// speaksFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
+// their unit.
 func (svc *Service) speaksFor(who Caller, r Receiver) bool {
 	return r.Site == svc.Site && (r.Unit == "" && who.Staff || r.Unit != "" && slices.Contains(who.Units, r.Unit))
 }
@@ -243,8 +248,9 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) er
 			return fmt.Errorf("write a receipt: %w", err)
 		}
 		drafts = append(drafts, acts.Draft{
-			Case:     acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
-			Body:     body,
+			Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
+			Body: body,
+			// Append even if other receipts have been added in the meantime.
 			Unjudged: true,
 		})
 	}

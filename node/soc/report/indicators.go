@@ -13,7 +13,8 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// RecordStore gives reports access to the plan's registers.
+// RecordStore gives reports access to the registers, which are the records that the emergency plan requires a site to
+// keep.
 type RecordStore interface {
 	Registers(ctx context.Context, who cases.Caller, site identity.Site) ([]cases.RecordList, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
@@ -35,15 +36,17 @@ type IndicatorGroup struct {
 
 // Indicator is one computed performance indicator.
 type Indicator struct {
-	Name  cases.Word `json:"name"`
-	Value string     `json:"value" doc:"– where there is nothing to count"`
-	Basis string     `json:"basis,omitempty" doc:"of a share: part/whole"`
+	Name cases.Word `json:"name"`
+	// Value is "–" if there is nothing to count.
+	Value string `json:"value" doc:"– where there is nothing to count"`
+	Basis string `json:"basis,omitempty" doc:"of a share: part/whole"`
 }
 
 func ratioIndicator(zh, en string, part, total int64) Indicator {
 	return Indicator{cases.Word{ZH: zh, EN: en}, percent(part, total), textIf(total, fmt.Sprintf("%d/%d", part, total))}
 }
 
+// ratioOf returns the share of good items among those for which applies is true. A nil applies includes all items.
 func ratioOf[T any](zh, en string, all []T, applies, good func(T) bool) Indicator {
 	var part, total int64
 	for _, v := range all {
@@ -134,6 +137,7 @@ func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string)
 		return cases.RecordList{}, err
 	}
 	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
+	// Each group becomes one field, with a line for each indicator. textIf adds its text only if the count is not zero.
 	for _, g := range sheet.Groups {
 		for n, i := range g.Indicators {
 			entry.Fields[g.Name.ZH] += textIf(int64(n), "\n") + i.Name.ZH + " " + i.Value +

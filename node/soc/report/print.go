@@ -30,6 +30,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 		Date:     printdoc.Date(now),
 		Title:    w.Title.ZH,
 	}
+	// textIf yields its text only if the count is not zero. The number shows the issue of the period, if any, and the
+	// version of a correction.
 	d.Number = textIf(int64(w.Period.Number), fmt.Sprintf("第 %d 期", w.Period.Number)) +
 		textIf(int64(w.Version-1), fmt.Sprintf("（更正，第 %d 版）", w.Version))
 	tables := 0
@@ -167,6 +169,7 @@ func pendingTable(summary *stats.Summary) printdoc.Table {
 		})
 }
 
+// itemTable lists cases, with one extra column that cell fills. The caption says so if items holds fewer than total.
 func itemTable(
 	caption string, items []stats.Item, total int64, column string, cell func(stats.Item) string,
 ) printdoc.Table {

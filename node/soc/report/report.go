@@ -130,7 +130,8 @@ type View struct {
 	Returned    Step               `json:"returned,omitzero" doc:"why it is a draft again"`
 	Digest      string             `json:"digest" doc:"SM3 of the document: what is signed"`
 	Receivers   []Receiver         `json:"receivers,omitempty"`
-	May         []string           `json:"may" doc:"the actions that are the caller's to take now"`
+	// May lists the actions that the caller may take now.
+	May []string `json:"may" doc:"the actions that are the caller's to take now"`
 }
 
 // Section is one section of a View.
@@ -138,6 +139,7 @@ type Section struct {
 	ID    string     `json:"id"`
 	Title cases.Word `json:"title"`
 	Text
+	// Gap is the reason why this section prevents submission. It is empty if the section is complete.
 	Gap cases.Word `json:"gap,omitzero" doc:"what keeps the report from being submitted"`
 }
 
@@ -152,6 +154,8 @@ type Request struct {
 	Action string `json:"action" enum:"recount,discard,submit,return,review,issue,send,read,correct"`
 	Digest string `json:"digest,omitempty" maxLength:"64" doc:"to review and issue: of the document that was read"`
 	Reason string `json:"reason,omitempty" maxLength:"500" doc:"to return and correct"`
+	// Issuer applies to Submit. It is the issuing office that is printed under the masthead.
 	Issuer string `json:"issuer,omitempty" maxLength:"40" doc:"to submit: the office under the masthead"`
-	Units  bool   `json:"units,omitempty" doc:"to submit: the site's units get it too, and so read of each other"`
+	// Units applies to Submit. It adds the site's units as receivers, which lets them see each other's statistics.
+	Units bool `json:"units,omitempty" doc:"to submit: the site's units get it too, and so read of each other"`
 }

@@ -89,8 +89,9 @@ func titleOf(p stats.Period) (title cases.Word, masthead string) {
 
 // Number is a value that a text can refer to as {Name}.
 type Number struct {
-	Name    string `json:"name"`
-	Value   string `json:"value"`
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	// Measure names the statistic whose details can be opened from this number.
 	Measure string `json:"measure,omitempty" doc:"what opens behind it"`
 }
 
@@ -112,6 +113,7 @@ func measureName(m string) string {
 
 const none = "–"
 
+// numbers returns the values of all placeholders that a text may use.
 func numbers(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
 		list = append(list, Number{measureName(m), printdoc.Count(summary.Total[m]), m})
@@ -196,8 +198,7 @@ func (r *report) sections() (list []Section) {
 	return list
 }
 
-// textIf returns text if count is not zero. Suggested texts only state the statistics, and leave any assessment to a
-// person.
+// textIf returns text if count is not zero, and "" otherwise.
 func textIf(count int64, text string) string {
 	if count == 0 {
 		return ""
@@ -218,6 +219,8 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
 }
 
+// suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
+// statistics, and leave any assessment to a person.
 func suggestOverview(summary *stats.Summary) string {
 	return "本期监测到告警 {告警} 条，" + textIf(summary.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
 		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(summary.Total[stats.Warnings], "发布预警 {预警} 次。")

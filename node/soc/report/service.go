@@ -20,7 +20,7 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// Service manages a site's reports. All fields are required.
+// Service manages a site's reports. All exported fields except Restored are required.
 type Service struct {
 	*stats.Counter
 	Name   string // display name of the site
