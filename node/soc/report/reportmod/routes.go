@@ -151,10 +151,10 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			Period string `query:"period" default:"month" maxLength:"30"`
 			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
-		whose struct {
+		listInput struct {
 			Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
 		}
-		which struct {
+		idInput struct {
 			ID string `path:"id" maxLength:"64"`
 		}
 		edit struct {
@@ -212,14 +212,14 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		ID:      "check-report",
 		Summary: "Ask the questions behind a report's numbers again",
 	},
-		forStaff(func(ctx context.Context, in *which) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
+		forStaff(func(ctx context.Context, in *idInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
 	handleReport(s, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteReports,
 		ID:      "reports",
 		Summary: "The newest 300 periodic reports",
 	},
-		func(_ context.Context, who report.Caller, in *whose) ([]report.Entry, error) {
+		func(_ context.Context, who report.Caller, in *listInput) ([]report.Entry, error) {
 			return svc.List(who, in.Below)
 		})
 	handleReport(s, engine, api.Operation{
@@ -237,7 +237,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		ID:      "report",
 		Summary: "A periodic report, and what can be done",
 	},
-		func(_ context.Context, who report.Caller, in *which) (report.View, error) {
+		func(_ context.Context, who report.Caller, in *idInput) (report.View, error) {
 			return svc.View(who, in.ID)
 		})
 	handleReport(s, engine, api.Operation{
