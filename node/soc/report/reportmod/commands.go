@@ -43,6 +43,7 @@ func reportStatsCommand() command.Command {
 					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
 				}
 				return command.PrintAll(f, append(rows, total),
+					// A trailing ">" aligns a column to the right.
 					strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
 						cells := []any{cmp.Or(r.Name, f.T("others"))}
 						for _, m := range stats.Measures() {

@@ -46,6 +46,8 @@ func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Sch
 	return schema
 }
 
+// handleReport registers a route whose handler needs to know if the caller has the leader role, which may issue
+// reports.
 func handleReport[I, O any](
 	s *api.Router,
 	engine casesmod.CasesPort,
@@ -88,6 +90,7 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
 		trend struct {
+			// The trend covers twelve months, up to the month in which Period ends.
 			Period string `query:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
 			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
