@@ -66,7 +66,7 @@ func TestAReportHasAllOpenVulnerabilitiesAndThePostureScore(t *testing.T) {
 		s.says(v, "待修复漏洞 4 个，其中高危以上 2 个。安全态势得分 71 分。",
 			"[天河区 2 1 1 0 0 48] [广州市本级 1 0 0 0 1 –] [白云区 1 0 0 1 0 –] [合计 4 1 1 1 1 71]",
 			"[卫健局 2 1 1 0 0] [教育局 1 0 0 1 0] [其他和未登记 1 0 0 0 1] [合计 4 1 1 1 1]")
-		if check := must(s.Check(t.Context(), v.ID)); !check.Ties || check.Differ != nil {
+		if check := must(s.Check(t.Context(), v.ID)); !check.TotalsAgree || check.Differ != nil {
 			t.Errorf("check: %+v", check)
 		}
 	})
@@ -147,7 +147,7 @@ func TestFiveKindsOfReportCountOneSetOfCasesAlike(t *testing.T) {
 			"1999-01-01_1999-12-31_accept": 365,
 		} {
 			v := must(s.Begin(t.Context(), staff("chen"), period))
-			if got := v.Stats.Total[stats.Tickets]; got != want || !must(s.Check(t.Context(), v.ID)).Ties {
+			if got := v.Stats.Total[stats.Tickets]; got != want || !must(s.Check(t.Context(), v.ID)).TotalsAgree {
 				t.Errorf("%s has %d tickets, want %d in rows that add up", period, got, want)
 			}
 		}

@@ -62,7 +62,7 @@ func coverageNote(summary *stats.Summary) string {
 	return "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + summary.Until.Add(-1).In(stats.Beijing()).Format(minute) +
 		"，不含演练。" +
 		textIf(int64(len(summary.Missing)), strings.Join(summary.Missing, "、")+"没有完整应答，数据不全。") +
-		textIf(int64(len(summary.Kept)), summary.Kept+" 以前的告警已过保存期限，可能不全。")
+		textIf(int64(len(summary.RetainedSince)), summary.RetainedSince+" 以前的告警已过保存期限，可能不全。")
 }
 
 func dailyChart(summary *stats.Summary) *printdoc.Chart {

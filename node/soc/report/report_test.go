@@ -78,7 +78,7 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 			t.Errorf("regions: %s", got)
 		}
 		s.rows = append(s.rows, cases.Row{Kind: cases.KindIncident, Site: silent}) // its line is back
-		if check := must(s.Check(t.Context(), v.ID)); !check.Ties ||
+		if check := must(s.Check(t.Context(), v.ID)); !check.TotalsAgree ||
 			fmt.Sprint(check.Differ) != "[{ incidents 2 3} {白云区 incidents 0 1}]" {
 			t.Errorf("check: %+v", check)
 		}

@@ -58,10 +58,10 @@ var ErrScope = errors.New("no such site here or below")
 type tally struct {
 	*Counter
 	Summary
-	top   identity.Site // top site of the scope
-	alone bool
-	names map[string]string // of sites, by code
-	units map[string]*Row
+	top     identity.Site // top site of the scope
+	topOnly bool
+	names   map[string]string // of sites, by code
+	units   map[string]*Row
 }
 
 // Count returns the statistics of a period up to until, for this site and all below it. A report stores this result.
@@ -88,7 +88,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	t := &tally{
 		Counter: c,
 		top:     identity.Site(code),
-		alone:   alone,
+		topOnly: alone,
 		names:   map[string]string{},
 		units:   map[string]*Row{},
 	}
@@ -155,13 +155,13 @@ type CaseList struct {
 }
 
 // CasesFor lists the cases that the selected number counts.
-func (c *Counter) CasesFor(ctx context.Context, selector Selector) (b CaseList, err error) {
+func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseList, err error) {
 	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
 		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
-			b.Count, b.Items = b.Count+1, insertItem(b.Items, r)
+			list.Count, list.Items = list.Count+1, insertItem(list.Items, r)
 		}
 	})
-	return b, err
+	return list, err
 }
 
 func (c *Counter) eachCase(
@@ -226,7 +226,7 @@ func (t *tally) runQuery(
 		Id:          []byte(rand.Text()[:wire.IDBytes]),
 		Asker:       t.Site.String(),
 		Scope:       t.top.String(),
-		Subtree:     !t.alone,
+		Subtree:     !t.topOnly,
 		Expr:        filter,
 		Since:       from.UnixNano(),
 		Until:       to.UnixNano(),
@@ -266,7 +266,7 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 	}
 	if start := t.retentionStart(); t.Period.From.Before(start) {
-		t.Kept = start.Format(time.DateOnly)
+		t.RetainedSince = start.Format(time.DateOnly)
 	}
 	return t.countDays(ctx)
 }
@@ -292,16 +292,16 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		t.Before = int64(a.Matched)
+		t.PreviousAlerts = int64(a.Matched)
 	}
 	return nil
 }
 
 func (t *tally) countDays(ctx context.Context) error {
-	_, east := t.Period.From.Zone()
+	_, utcOffset := t.Period.From.Zone()
 	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{
 		Step:   int64(day),
-		Offset: -int64(east) * int64(time.Second),
+		Offset: -int64(utcOffset) * int64(time.Second),
 	})
 	if err != nil {
 		return err

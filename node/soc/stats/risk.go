@@ -32,14 +32,14 @@ func (r *RiskRow) add(level int, n int64) {
 
 // risk computes the Risk for the tally's regions.
 func (t *tally) risk(ctx context.Context) (*Risk, error) {
-	type place struct {
+	type findingKey struct {
 		site  identity.Site
 		unit  string
 		level int
 	}
-	found := map[place]int64{}
+	found := map[findingKey]int64{}
 	if err := t.EachFinding(func(site identity.Site, unit string, level int) {
-		found[place{site, unit, level}]++
+		found[findingKey{site, unit, level}]++
 	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}

@@ -63,8 +63,8 @@ func measuresOf(r *cases.Row) (list []string) {
 	ticket := r.Kind == cases.KindTicket
 	incident := r.Kind == cases.KindIncident
 	open := r.Closed.IsZero()
-	count := func(measure string, fits bool) {
-		if fits {
+	count := func(measure string, applies bool) {
+		if applies {
 			list = append(list, measure)
 		}
 	}
@@ -91,23 +91,23 @@ type Counts map[string]int64
 // Summary holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
 // state at the time of counting.
 type Summary struct {
-	Scope     string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
-	Period    Period    `json:"period"`
-	Until     time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
-	Total     Counts    `json:"total"`
-	Before    int64     `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
-	Regions   []Row     `json:"regions"`
-	Units     []Row     `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
-	Days      []Value   `json:"days,omitempty" doc:"high and critical alerts"`
-	Kinds     []Value   `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
-	Incidents []Item    `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
-	Pending   []Item    `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
-	Detect    Mean      `json:"detect" doc:"from the occurrence of an incident to its case"`
-	Respond   Mean      `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
-	Close     Mean      `json:"close" doc:"and to its closing"`
-	Kept      string    `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
-	Missing   []string  `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
-	Risk      *Risk     `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
+	Scope          string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
+	Period         Period    `json:"period"`
+	Until          time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
+	Total          Counts    `json:"total"`
+	PreviousAlerts int64     `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
+	Regions        []Row     `json:"regions"`
+	Units          []Row     `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
+	Days           []Value   `json:"days,omitempty" doc:"high and critical alerts"`
+	Kinds          []Value   `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
+	Incidents      []Item    `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
+	Pending        []Item    `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
+	Detect         Mean      `json:"detect" doc:"from the occurrence of an incident to its case"`
+	Respond        Mean      `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
+	Close          Mean      `json:"close" doc:"and to its closing"`
+	RetainedSince  string    `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
+	Missing        []string  `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
+	Risk           *Risk     `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
 }
 
 // Row is a region or a unit.
@@ -177,10 +177,10 @@ func insertItem(list []Item, r *cases.Row) []Item {
 
 // Check is the result of comparing stored statistics with a new count.
 type Check struct {
-	Numbers int          `json:"numbers" doc:"that were compared"`
-	Differ  []Difference `json:"differ,omitempty"`
-	Ties    bool         `json:"ties" doc:"regions and units each add up to the total"`
-	Missing []string     `json:"missing,omitempty" doc:"sites that did not answer this time"`
+	Numbers     int          `json:"numbers" doc:"that were compared"`
+	Differ      []Difference `json:"differ,omitempty"`
+	TotalsAgree bool         `json:"ties" doc:"regions and units each add up to the total"`
+	Missing     []string     `json:"missing,omitempty" doc:"sites that did not answer this time"`
 }
 
 // Difference is a number that has changed.
@@ -193,7 +193,7 @@ type Difference struct {
 
 // Compare compares every count with that of newer statistics.
 func (s *Summary) Compare(now *Summary) Check {
-	c := Check{Ties: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: now.Missing}
+	c := Check{TotalsAgree: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: now.Missing}
 	compare := func(row string, was, is Counts) {
 		for _, m := range Measures() {
 			c.Numbers++

@@ -217,7 +217,7 @@ func reportCheckCommand() command.Command {
 				default:
 					lines := []any{
 						"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers),
-						"totals tie", command.Word(fmt.Sprint(check.Ties)),
+						"totals tie", command.Word(fmt.Sprint(check.TotalsAgree)),
 					}
 					for _, d := range check.Differ {
 						lines = append(lines, d.Measure,
@@ -226,7 +226,7 @@ func reportCheckCommand() command.Command {
 					err = command.PrintPairs(f.Env.Stdout,
 						append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 				}
-				if err == nil && (check.Differ != nil || !check.Ties) {
+				if err == nil && (check.Differ != nil || !check.TotalsAgree) {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
