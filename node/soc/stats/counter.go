@@ -25,8 +25,9 @@ type Counter struct {
 	Tree     *topology.Lineage
 	KeptDays int                    // retention of alerts
 	Sites    func() ([]Site, error) // this site and all below it
-	Ask      func(context.Context, *wire.Query) (*query.Answer, error)
-	Cases    func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
+	// Ask runs a query across the tree of sites.
+	Ask   func(context.Context, *wire.Query) (*query.Answer, error)
+	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
@@ -74,8 +75,8 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Summar
 	return &t.Summary, err
 }
 
-// newTally returns an empty tally with a row for the top site of a scope and, unless the scope is that site alone, a
-// row for each of its children.
+// newTally returns an empty tally with a region row for the top site of a scope and, unless the scope is that site
+// alone, a row for each of its children. A scope is a site code. It includes the sites below unless it ends in "!".
 func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
@@ -100,6 +101,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		if s.Code == t.top {
 			name := t.names[code]
 			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
+				// The suffix means "this tier only": the row excludes the sites below.
 				name += "本级"
 			}
 			t.Regions = append(t.Regions, Row{Name: name, Scope: code + "!", Counts: Counts{}})
@@ -139,7 +141,8 @@ func (t *tally) countTotals(ctx context.Context) error {
 	return nil
 }
 
-// Selector identifies one number that counts cases.
+// Selector identifies one case count in a Summary: a measure and a time range, optionally limited to the row of one
+// region or unit.
 type Selector struct {
 	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
 	From    time.Time `query:"from"`
@@ -164,6 +167,7 @@ func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseLis
 	return list, err
 }
 
+// eachCase calls f for each case in the scope and time range, with the measures that the case counts towards.
 func (c *Counter) eachCase(
 	ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string),
 ) error {
@@ -171,7 +175,7 @@ func (c *Counter) eachCase(
 		if scope != "" && !c.inScope(scope, r.Site) {
 			return true
 		}
-		// a warning from above is not this site's
+		// Skip cases from higher sites, such as their warnings: they are not this site's.
 		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) {
 			f(r, measures)
 		}
@@ -200,6 +204,7 @@ func (t *tally) unit(name string) *Row {
 	return t.units[name]
 }
 
+// add counts a case in the total, its region and its unit, and updates the case lists and the mean times.
 func (t *tally) add(r *cases.Row, measures []string) {
 	for _, counts := range []Counts{t.Total, t.region(r.Site), t.unit(r.Unit.Name).Counts} {
 		for _, m := range measures {
@@ -219,6 +224,8 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	t.Close.add(r.Opened, r.Closed)
 }
 
+// runQuery counts the alerts that match filter and applies the aggregation, if any. It adds the sites that did not
+// answer in full to t.Missing.
 func (t *tally) runQuery(
 	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
 ) (*query.Answer, error) {
@@ -276,6 +283,7 @@ func (c *Counter) retentionStart() time.Time {
 	return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays)
 }
 
+// countKindsAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
 func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
 	if err != nil {
@@ -286,7 +294,8 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
 		}
 	}
-	// otherwise expired alerts would look like an increase
+	// Compare only if the previous period is still fully retained. Otherwise expired alerts would look like an
+	// increase.
 	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) {
 		a, err = t.runQuery(ctx, "*", from, to, nil)
 		if err != nil {
@@ -297,6 +306,7 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 	return nil
 }
 
+// countDays counts the high and critical alerts of each day.
 func (t *tally) countDays(ctx context.Context) error {
 	_, utcOffset := t.Period.From.Zone()
 	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{

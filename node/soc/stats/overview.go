@@ -39,7 +39,8 @@ func (t *tally) countFindings() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.remainder(t.Regions) // from sites that have left the tree
+	rest := t.remainder(t.Regions) // The remainder comes from sites that have left the tree.
+	// Keep only the two vulnerability measures, and only if they are positive.
 	maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 })
 	if len(rest) > 0 {
 		t.Regions = append(t.Regions, Row{Counts: rest})
@@ -50,9 +51,10 @@ func (t *tally) countFindings() error {
 // Overview is a period's statistics for managers: compared with the previous period, and with each region's response
 // and posture.
 type Overview struct {
-	Now     Summary        `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
-	Before  Summary        `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
-	Score   *int           `json:"score,omitempty" doc:"of the scope's posture now; absent without assets"`
+	Now    Summary `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
+	Before Summary `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
+	Score  *int    `json:"score,omitempty" doc:"of the scope's posture now; absent without assets"`
+	// Scores holds the current posture score of each region, keyed by the region's scope.
 	Scores  map[string]int `json:"scores" doc:"the same by the scope of a region"`
 	Partial bool           `json:"partial,omitempty" doc:"some alert groups could not be counted"`
 }

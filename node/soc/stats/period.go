@@ -15,7 +15,7 @@ const (
 	Month = "month"
 	Half  = "half"
 	Year  = "year"
-	Key   = "key" // any range of days: a key period (重保)
+	Key   = "key" // any range of days, such as a key protection period (重保)
 )
 
 // Purposes of a report on a range of days.
@@ -54,6 +54,8 @@ func ParsePeriod(name string, now time.Time) (Period, error) {
 	return p, nil
 }
 
+// periodNamed returns the period with the given name, or the zero Period. A name is a single day, a range FIRST_LAST
+// with an optional _PURPOSE, a kind (the current period of that kind), or a name that periodAt produces.
 func periodNamed(name string, now time.Time) Period {
 	if _, err := time.Parse(time.DateOnly, name); err == nil {
 		p := periodNamed(name+"_"+name, now)
@@ -70,7 +72,7 @@ func periodNamed(name string, now time.Time) Period {
 		}
 		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // on error, no name below matches
+	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // An error can be ignored: no period in the search below will match the name.
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
 			return periodAt(kind, now)

@@ -57,6 +57,7 @@ func Measures() []string {
 
 // measuresOf returns the measures that a case counts towards.
 func measuresOf(r *cases.Row) (list []string) {
+	// Drills do not count, and neither do dismissed cases, which are those with an Outcome.
 	if r.Drill || r.Outcome != "" {
 		return nil
 	}
@@ -104,10 +105,11 @@ type Summary struct {
 	Pending        []Item    `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
 	Detect         Mean      `json:"detect" doc:"from the occurrence of an incident to its case"`
 	Respond        Mean      `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
-	Close          Mean      `json:"close" doc:"and to its closing"`
-	RetainedSince  string    `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
-	Missing        []string  `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
-	Risk           *Risk     `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
+	// Close is the mean time from opening an incident or ticket to closing it.
+	Close         Mean     `json:"close" doc:"and to its closing"`
+	RetainedSince string   `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
+	Missing       []string `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
+	Risk          *Risk    `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
 }
 
 // Row is a region or a unit.
@@ -118,13 +120,13 @@ type Row struct {
 	Counts Counts `json:"counts"`
 }
 
-// Value is how often something was seen.
+// Value is a named count, such as the alerts of one day or one category.
 type Value struct {
 	Name  string `json:"name"`
 	Count int64  `json:"count"`
 }
 
-// Mean is how long something took on average.
+// Mean is an average duration over a number of cases.
 type Mean struct {
 	Cases   int64   `json:"cases"`
 	Minutes float64 `json:"minutes"`
@@ -147,7 +149,8 @@ type Item struct {
 	Level  cases.Level   `json:"level,omitzero"`
 	Stage  cases.Word    `json:"stage"`
 	Opened time.Time     `json:"opened"`
-	Late   int           `json:"late,omitempty" doc:"times that were not kept"`
+	// Late is the number of missed deadlines.
+	Late int `json:"late,omitempty" doc:"times that were not kept"`
 }
 
 // itemsMax limits the length of a list. The counts are not limited.
