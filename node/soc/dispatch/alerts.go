@@ -252,7 +252,7 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))
 		if err == nil && g.State != triage.StateOpen && len(acts) > 0 {
 			by := acts[len(acts)-1].By
-			_, err = w.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.Full, by.String())})
+			_, err = w.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.FullName, by.String())})
 		}
 		if err != nil && !errors.Is(err, triage.ErrUnknown) {
 			return err
@@ -266,7 +266,7 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
 	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
 	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.May(user.RightTriage) {
-		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, Full: a.Full}
+		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, FullName: a.Full}
 		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
 	}
 	return err

@@ -21,7 +21,7 @@ const (
 type Attack struct {
 	ID         ID                `json:"id" doc:"that of its first group"`
 	Level      int               `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
-	Raised     bool              `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
+	Escalated  bool              `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
 	Breached   bool              `json:"breached" doc:"some stage lies beyond trying"`
 	Outcome    alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest of its groups"`
 	Stages     []correlate.Stage `json:"stages" doc:"in the order in which they were reached"`
@@ -38,13 +38,13 @@ type Attack struct {
 
 // Attacks lists the attacks of a period, with counts that show how far correlation reduced the alerts.
 type Attacks struct {
-	Attacks  []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
-	Total    int       `json:"total"`
-	Breaches int       `json:"breaches" doc:"among them"`
-	Alerts   uint64    `json:"alerts" doc:"all matches that pass the filter"`
-	Groups   int       `json:"groups" doc:"that they fold into"`
-	Loose    int       `json:"loose" doc:"groups that belong to no attack"`
-	Partial  time.Time `json:"partial,omitzero"`
+	Attacks      []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
+	Total        int       `json:"total"`
+	Breaches     int       `json:"breaches" doc:"among them"`
+	Alerts       uint64    `json:"alerts" doc:"all matches that pass the filter"`
+	Groups       int       `json:"groups" doc:"that they fold into"`
+	Uncorrelated int       `json:"loose" doc:"groups that belong to no attack"`
+	Partial      time.Time `json:"partial,omitzero"`
 }
 
 // Attacks correlates the groups in a filter's scope and period, and returns the attacks in which some group matches the
@@ -62,19 +62,19 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if err != nil {
 		return Attacks{}, err
 	}
-	j, err := svc.correlate(groups, now)
+	correlated, err := svc.correlate(groups, now)
 	if err != nil {
 		return Attacks{}, err
 	}
 	if f.Attack != "" {
-		groups = j.groupsInSameAttack(f.Attack)
+		groups = correlated.groupsInSameAttack(f.Attack)
 	}
 	out := Attacks{Attacks: []Attack{}, Partial: period.Partial}
 	attackOf := map[*Group]*correlate.Attack{}
 	passes := map[*correlate.Attack]bool{}
-	for _, a := range j.attacks {
+	for _, a := range correlated.attacks {
 		for _, i := range a.Findings {
-			attackOf[j.rows[i].group] = a
+			attackOf[correlated.rows[i].group] = a
 		}
 	}
 	if _, err := svc.filterGroups(m, groups, now, func(g *Group) {
@@ -83,22 +83,22 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 		if a := attackOf[g]; a != nil {
 			passes[a] = true
 		} else {
-			out.Loose++
+			out.Uncorrelated++
 		}
 	}); err != nil {
 		return Attacks{}, err
 	}
-	j.attacks = slices.DeleteFunc(j.attacks, func(a *correlate.Attack) bool { return !passes[a] })
-	out.Total = len(j.attacks)
-	slices.SortStableFunc(j.attacks, func(a, b *correlate.Attack) int {
+	correlated.attacks = slices.DeleteFunc(correlated.attacks, func(a *correlate.Attack) bool { return !passes[a] })
+	out.Total = len(correlated.attacks)
+	slices.SortStableFunc(correlated.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
 	})
-	for i, a := range j.attacks {
+	for i, a := range correlated.attacks {
 		if a.Breached {
 			out.Breaches++
 		}
 		if i < min(cmp.Or(f.Limit, attacksMax), attacksMax) {
-			out.Attacks = append(out.Attacks, j.describe(a, now))
+			out.Attacks = append(out.Attacks, correlated.describe(a, now))
 		}
 	}
 	return out, nil
@@ -119,17 +119,17 @@ type correlation struct {
 
 // correlate joins groups into attacks. It skips groups marked as false positives, which lets analysts split an attack
 // that was wrongly joined.
-func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, err error) {
-	standings, err := svc.statusesOf(groups)
+func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correlation, err error) {
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
-		return j, err
+		return correlated, err
 	}
 	findings := make([]correlate.Finding, 0, len(groups))
 	ahead := svc.clockOffsets()
-	j.rows = make([]row, 0, len(groups))
+	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
-		if state := standings[i].current(now, g).State; state != StateFalse {
-			j.rows = append(j.rows, row{g, standings[i], state})
+		if state := statuses[i].current(now, g).State; state != StateFalse {
+			correlated.rows = append(correlated.rows, row{g, statuses[i], state})
 			findings = append(findings, correlate.Finding{
 				Site:   string(g.Origin),
 				Source: g.Source,
@@ -145,8 +145,8 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, er
 			})
 		}
 	}
-	j.attacks = correlate.Join(findings)
-	return j, nil
+	correlated.attacks = correlate.Join(findings)
+	return correlated, nil
 }
 
 // groupsInSameAttack returns all groups of the attack that contains the given group.
@@ -166,7 +166,7 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 	out := Attack{
 		ID:        first.ID,
 		Level:     int(a.Level),
-		Raised:    true,
+		Escalated: true,
 		Breached:  a.Breached,
 		Stages:    a.Stages,
 		Attackers: a.Attackers,
@@ -183,7 +183,7 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 			out.Open++
 		}
 		out.Alerts = out.Alerts + g.Count
-		out.Raised = out.Raised && g.Level > out.Level
+		out.Escalated = out.Escalated && g.Level > out.Level
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
 			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) &&

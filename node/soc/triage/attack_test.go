@@ -64,12 +64,12 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 		o := newOffice(t)
 		o.twoAttacks(300)
 		all := must(o.Attacks(t.Context(), chen, Filter{}))
-		if all.Total != 2 || all.Alerts != 900 || all.Loose != 300 {
-			t.Fatalf("%d alerts: %d attacks, %d loose groups", all.Alerts, all.Total, all.Loose)
+		if all.Total != 2 || all.Alerts != 900 || all.Uncorrelated != 300 {
+			t.Fatalf("%d alerts: %d attacks, %d loose groups", all.Alerts, all.Total, all.Uncorrelated)
 		}
 		for _, a := range all.Attacks {
 			const want = "300 1 true 3 [reconnaissance access foothold control movement exfiltration] [T1190 T1505.003]"
-			if got := fmt.Sprint(a.Alerts, a.Level, a.Raised, len(a.Victims), a.Stages, a.Techniques); got != want {
+			if got := fmt.Sprint(a.Alerts, a.Level, a.Escalated, len(a.Victims), a.Stages, a.Techniques); got != want {
 				t.Errorf("got %s, want %s", got, want)
 			}
 			if !slices.IsSortedFunc(a.Steps, func(a, b Group) int { return a.First.Compare(b.First) }) ||
@@ -87,7 +87,7 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 			Text:   "the backup",
 			Groups: []ID{steps[len(steps)-1].ID},
 		}))
-		if loose := must(o.Attacks(t.Context(), chen, Filter{})).Loose; loose != 301 {
+		if loose := must(o.Attacks(t.Context(), chen, Filter{})).Uncorrelated; loose != 301 {
 			t.Errorf("%d loose groups after one was marked false", loose)
 		}
 	})

@@ -29,9 +29,9 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	changed := map[acts.Case]bool{}
-	read, err := svc.cfg.Log.Changes(c.logPosition, func(one acts.Case, _ identity.Site) {
-		if one.Topic == topic && one.Home == svc.cfg.Log.Site {
-			changed[one] = true
+	nextPosition, err := svc.cfg.Log.Changes(c.logPosition, func(changedCase acts.Case, _ identity.Site) {
+		if changedCase.Topic == topic && changedCase.Home == svc.cfg.Log.Site {
+			changed[changedCase] = true
 		}
 	})
 	if err != nil {
@@ -56,7 +56,7 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	}
 	expired := time.Now().Add(-actRetention)
 	maps.DeleteFunc(c.closedUpTo, func(_ string, upTo time.Time) bool { return upTo.Before(expired) })
-	c.logPosition = read
+	c.logPosition = nextPosition
 	return maps.Clone(c.closedUpTo), nil
 }
 

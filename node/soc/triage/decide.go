@@ -26,7 +26,7 @@ type Decision struct {
 	To       *Person  `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
 	Suppress string   `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
 	Hours    int      `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
-	Over     bool     `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
+	Override bool     `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
 	Address  string   `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
 	Confirm  []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
@@ -68,11 +68,11 @@ func refuse(code, format string, args ...any) *Refusal {
 }
 
 // Decide applies a decision to every group that allows it, in one commit.
-func (svc *Service) Decide(ctx context.Context, by Person, want Decision) (Outcome, error) {
-	if err := svc.normalizeDecision(&want); err != nil {
+func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (Outcome, error) {
+	if err := svc.normalizeDecision(&decision); err != nil {
 		return Outcome{}, err
 	}
-	ids := slices.Compact(slices.Sorted(slices.Values(want.Groups)))
+	ids := slices.Compact(slices.Sorted(slices.Values(decision.Groups)))
 	groups := make([]*Group, len(ids))
 	for i, id := range ids {
 		var err error
@@ -81,57 +81,57 @@ func (svc *Service) Decide(ctx context.Context, by Person, want Decision) (Outco
 			return Outcome{}, err
 		}
 	}
-	return svc.commitActions(ctx, want.Verb, ids, func(i int, c history) (*Action, *Refusal) {
+	return svc.commitActions(ctx, decision.Verb, ids, func(i int, c history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
 		}
-		return svc.evaluateDecision(by, &want, groups[i], c.status.current(time.Now(), groups[i]))
+		return svc.evaluateDecision(by, &decision, groups[i], c.status.current(time.Now(), groups[i]))
 	})
 }
 
 // normalizeDecision validates the parts of a decision that do not depend on the group, and resolves the person to hand
 // over to.
-func (svc *Service) normalizeDecision(want *Decision) error {
-	want.Text = strings.TrimSpace(want.Text)
-	if err := want.normalizeAddresses(); err != nil {
+func (svc *Service) normalizeDecision(decision *Decision) error {
+	decision.Text = strings.TrimSpace(decision.Text)
+	if err := decision.normalizeAddresses(); err != nil {
 		return err
 	}
 	switch {
-	case want.Text == "" && (want.Verb == False || want.Verb == Note):
-		return fmt.Errorf("%w: %q needs a text", ErrInvalid, want.Verb)
-	case want.Suppress != "" && want.Verb != False:
+	case decision.Text == "" && (decision.Verb == False || decision.Verb == Note):
+		return fmt.Errorf("%w: %q needs a text", ErrInvalid, decision.Verb)
+	case decision.Suppress != "" && decision.Verb != False:
 		return fmt.Errorf("%w: only alerts marked as false positives can be suppressed", ErrInvalid)
-	case (want.To != nil) != (want.Verb == Hand):
+	case (decision.To != nil) != (decision.Verb == Hand):
 		return fmt.Errorf("%w: %q requires a recipient, and no other action takes one", ErrInvalid, Hand)
-	case want.To == nil:
+	case decision.To == nil:
 		return nil
-	case want.To.Name == "":
-		site, err := identity.ParseSite(want.To.Site.String())
+	case decision.To.Name == "":
+		site, err := identity.ParseSite(decision.To.Site.String())
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrInvalid, err)
 		}
-		want.To = &Person{Site: site}
+		decision.To = &Person{Site: site}
 		return nil
 	}
 	people, err := svc.cfg.People()
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(people, Person{Site: cmp.Or(want.To.Site, svc.cfg.Log.Site), Name: want.To.Name}.covers)
+	i := slices.IndexFunc(people, Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}.covers)
 	if i < 0 {
-		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, want.To.Name)
+		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, decision.To.Name)
 	}
-	want.To = &people[i]
+	decision.To = &people[i]
 	return nil
 }
 
 // evaluateDecision returns the action that a decision results in for one group, or a refusal. Both are nil if the group
 // is already in the requested state.
-func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Status) (*Action, *Refusal) {
-	action := &Action{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
-	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.blocksAddress() {
-		action.Over = want.Over
-		if !want.Over {
+func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s Status) (*Action, *Refusal) {
+	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
+	if s.Holder != nil && !s.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
+		action.Override = decision.Override
+		if !decision.Override {
 			return nil, &Refusal{
 				Code:   "held",
 				Text:   fmt.Sprintf("%s was first: it is %s", s.Holder, s.State),
@@ -140,41 +140,41 @@ func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Stat
 		}
 	}
 	expiry := func(hours int) time.Time {
-		return time.Now().Add(time.Duration(cmp.Or(want.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
+		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
-	case want.Verb == Take && s.State == StateTaken && !action.Over, want.Verb == Reopen && s.State == StateOpen,
-		want.Verb == Close && s.State == StateDone:
+	case decision.Verb == Take && s.State == StateTaken && !action.Override, decision.Verb == Reopen && s.State == StateOpen,
+		decision.Verb == Close && s.State == StateDone:
 		return nil, nil
-	case want.Verb == Hand && !svc.cfg.Log.Tree.Contains(want.To.Site, g.Origin):
-		return nil, refuse("site", "%s does not see alerts of %s", want.To.Site, g.Origin)
-	case want.Verb == Close:
+	case decision.Verb == Hand && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):
+		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, g.Origin)
+	case decision.Verb == Close:
 		action.UpTo, action.Count = g.Last, g.Count
-	case want.Verb.blocksAddress():
-		address, refusal := svc.addressToBlock(want, g)
+	case decision.Verb.blocksAddress():
+		address, refusal := svc.addressToBlock(decision, g)
 		if refusal != nil {
 			return nil, refusal
 		}
-		if want.Hours == 0 &&
-			(want.Verb == Block && s.BlockedAddress == address ||
-				want.Verb == Isolate && !s.Isolated.IsZero() && want.Address == "") {
+		if decision.Hours == 0 &&
+			(decision.Verb == Block && s.BlockedAddress == address ||
+				decision.Verb == Isolate && !s.Isolated.IsZero() && decision.Address == "") {
 			return nil, nil
 		}
-		if refusal := svc.checkConfirmation(want, g, address); refusal != nil {
+		if refusal := svc.checkConfirmation(decision, g, address); refusal != nil {
 			return nil, refusal
 		}
-		action.Verb, action.Isolate, action.Order = Block, want.Verb == Isolate,
+		action.Verb, action.Isolate, action.Order = Block, decision.Verb == Isolate,
 			&Order{GroupKey{Source: address}, expiry(BlockHours)}
-	case want.Suppress != "" && g.Detector == "platform":
+	case decision.Suppress != "" && g.Detector == "platform":
 		return nil, refuse("foreign",
 			"a foreign platform has raised it, and takes no suppressions: change the rule there")
-	case want.Suppress != "":
-		like, ok := g.widen(want.Suppress)
+	case decision.Suppress != "":
+		similarKey, ok := g.widen(decision.Suppress)
 		if !ok {
 			return nil, refuse("broad",
 				"it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
-		action.Order = &Order{like, expiry(SuppressHours)}
+		action.Order = &Order{similarKey, expiry(SuppressHours)}
 	}
 	return action, nil
 }
@@ -188,10 +188,10 @@ func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	case "target":
 		k.Source = ""
 	}
-	cut := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool {
+	truncated := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool {
 		return strings.HasSuffix(s, truncationMark)
 	})
-	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !cut
+	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !truncated
 }
 
 // Undo reverts acts: their groups get the status they would have without them, and their orders end.
@@ -229,7 +229,7 @@ func (svc *Service) commitActions(
 		if err != nil || len(drafts) == 0 {
 			return out, err
 		}
-		made, err := svc.cfg.Log.Append(ctx, auditText(verb, out.Done), drafts...)
+		actIDs, err := svc.cfg.Log.Append(ctx, auditText(verb, out.Done), drafts...)
 		if err != nil && !errors.Is(err, acts.ErrChanged) {
 			return Outcome{}, err
 		}
@@ -237,7 +237,7 @@ func (svc *Service) commitActions(
 		if err != nil {
 			continue
 		}
-		for i, act := range made {
+		for i, act := range actIDs {
 			out.Done[i].Act = act
 		}
 		return out, nil
@@ -250,11 +250,11 @@ func (svc *Service) draftActs(
 ) (out Outcome, drafts []acts.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {
-		read, err := svc.cfg.Log.Read(id.asCase())
+		actLists, err := svc.cfg.Log.Read(id.asCase())
 		if err != nil {
 			return out, nil, err
 		}
-		hist := deriveHistory(read[0])
+		hist := deriveHistory(actLists[0])
 		action, refusal := evaluate(i, hist)
 		began, _ := id.dayStart()
 		expires := began.Add(actRetention)
@@ -278,7 +278,7 @@ func (svc *Service) draftActs(
 				receipt.Address = undone.Order.Source
 			}
 			out.Done = append(out.Done, receipt)
-			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: read[0], Body: body, Expires: expires})
+			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires})
 		}
 	}
 	return out, drafts, nil

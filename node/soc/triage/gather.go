@@ -181,8 +181,8 @@ type cachedResult struct {
 	parts    int
 }
 
-// gather returns the groups of the days that the period covers, and whether the result is complete.
-func (c *storeCache) gather(
+// load returns the groups of the days that the period covers, and whether the result is complete.
+func (c *storeCache) load(
 	ctx context.Context, scope Scope, from, to time.Time,
 ) (groups map[ID]*Group, complete bool, err error) {
 	c.mu.Lock()
@@ -234,7 +234,7 @@ func (svc *Service) gather(
 	if horizon.Before(to) {
 		to = horizon
 	}
-	stored, complete, err := svc.older.gather(ctx, scope, from, to)
+	stored, complete, err := svc.older.load(ctx, scope, from, to)
 	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are still shown
 		svc.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}

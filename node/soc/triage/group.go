@@ -93,24 +93,24 @@ func mergeGroups(a, b *Group) *Group {
 	if b.Last.Before(a.Last) {
 		a, b = b, a
 	}
-	sum := *b
+	merged := *b
 	for i, word := range a.activeMinutes {
-		sum.activeMinutes[i] |= word
+		merged.activeMinutes[i] |= word
 	}
-	sum.Count = a.Count + b.Count
-	sum.Level = min(a.Level, b.Level)
-	sum.Payload = cmp.Or(b.Payload, a.Payload)
+	merged.Count = a.Count + b.Count
+	merged.Level = min(a.Level, b.Level)
+	merged.Payload = cmp.Or(b.Payload, a.Payload)
 	if !b.Known() {
-		sum.Roles = a.Roles
+		merged.Roles = a.Roles
 	}
-	sum.Outcome = b.Outcome.Graver(a.Outcome)
-	if sum.Outcome != b.Outcome {
-		sum.HTTPStatus = a.HTTPStatus
+	merged.Outcome = b.Outcome.Graver(a.Outcome)
+	if merged.Outcome != b.Outcome {
+		merged.HTTPStatus = a.HTTPStatus
 	}
 	if a.First.Before(b.First) {
-		sum.First = a.First
+		merged.First = a.First
 	}
-	return &sum
+	return &merged
 }
 
 func (id ID) asCase() acts.Case {

@@ -42,9 +42,9 @@ const (
 
 // Person is a user at a site. An empty Name means anyone on duty there.
 type Person struct {
-	Site identity.Site `json:"site" maxLength:"32"`
-	Name string        `json:"name,omitempty" maxLength:"128" doc:"of the account"`
-	Full string        `json:"full,omitempty" maxLength:"128"`
+	Site     identity.Site `json:"site" maxLength:"32"`
+	Name     string        `json:"name,omitempty" maxLength:"128" doc:"of the account"`
+	FullName string        `json:"full,omitempty" maxLength:"128"`
 }
 
 // String returns name@site, or only the site if Name is empty.
@@ -68,16 +68,16 @@ type Order struct {
 
 // Action is the content of an act. It is exchanged between sites as JSON, so fields may only be added.
 type Action struct {
-	Verb    Verb      `json:"verb"`
-	By      Person    `json:"by"`
-	Text    string    `json:"text,omitempty"`
-	To      *Person   `json:"to,omitempty"`
-	Order   *Order    `json:"order,omitempty"`
-	Over    bool      `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
-	Isolate bool      `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
-	Undoes  string    `json:"undoes,omitempty"`
-	UpTo    time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
-	Count   uint64    `json:"count,omitempty" doc:"and how many matches were"`
+	Verb     Verb      `json:"verb"`
+	By       Person    `json:"by"`
+	Text     string    `json:"text,omitempty"`
+	To       *Person   `json:"to,omitempty"`
+	Order    *Order    `json:"order,omitempty"`
+	Override bool      `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
+	Isolate  bool      `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
+	Undoes   string    `json:"undoes,omitempty"`
+	UpTo     time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
+	Count    uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
 
 // Act is an action as recorded in the history of its group.
@@ -85,9 +85,9 @@ type Act struct {
 	ID string    `json:"id"`
 	At time.Time `json:"at"`
 	Action
-	Unsigned bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
-	Undone   bool `json:"undone,omitempty"`
-	Late     bool `json:"late,omitempty" doc:"somebody at another site had taken the group first, and keeps it"`
+	Unsigned  bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
+	Undone    bool `json:"undone,omitempty"`
+	Preempted bool `json:"late,omitempty" doc:"somebody at another site had taken the group first, and keeps it"`
 }
 
 // Status is the triage status that results from a group's acts.
@@ -135,9 +135,9 @@ type history struct {
 
 // deriveHistory decodes the acts of a group and computes its status. It is a pure function. Acts that are unreadable or
 // come from a newer version have no effect.
-func deriveHistory(list []acts.Act) (c history) {
+func deriveHistory(list []acts.Act) (h history) {
 	if len(list) == 0 {
-		return c
+		return h
 	}
 	for _, raw := range list {
 		a := Act{ID: raw.ID, At: raw.At, Unsigned: raw.Unsigned}
@@ -149,18 +149,18 @@ func deriveHistory(list []acts.Act) (c history) {
 			continue
 		}
 		a.By.Site = raw.Origin // do not trust the site in the body
-		if undone := c.find(a.Undoes); a.Verb == Undo && canUndo(a.By.Site, undone) {
+		if undone := h.find(a.Undoes); a.Verb == Undo && canUndo(a.By.Site, undone) {
 			undone.Undone = true
 		}
-		c.acts = append(c.acts, a)
+		h.acts = append(h.acts, a)
 	}
-	c.status = &Status{State: StateOpen, Acts: len(c.acts)}
-	for i := range c.acts {
-		if a := &c.acts[i]; !a.Undone {
-			c.status.apply(a)
+	h.status = &Status{State: StateOpen, Acts: len(h.acts)}
+	for i := range h.acts {
+		if a := &h.acts[i]; !a.Undone {
+			h.status.apply(a)
 		}
 	}
-	return c
+	return h
 }
 
 func (h history) find(id string) *Act {
@@ -180,8 +180,8 @@ func (s *Status) apply(a *Act) {
 	by := a.By
 	switch a.Verb {
 	case Take:
-		a.Late = s.State == StateTaken && !s.Holder.covers(by) && !a.Over
-		if !a.Late {
+		a.Preempted = s.State == StateTaken && !s.Holder.covers(by) && !a.Override
+		if !a.Preempted {
 			s.State, s.Holder = StateTaken, &by
 		}
 	case Hand:

@@ -15,7 +15,7 @@ import (
 type matcher struct {
 	me     Person
 	filter *Filter
-	words  []termMatcher
+	terms  []termMatcher
 	bucket func(*Group) bool // nil: any
 	source netip.Prefix      // zero: any
 	target netip.Prefix
@@ -24,7 +24,7 @@ type matcher struct {
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{me: me, filter: f, words: parseTerms(f.Text), facets: newFacets(f)}
+	m = &matcher{me: me, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
 	m.source, err = parseNetwork("source", f.Source)
 	if err != nil {
 		return m, err
@@ -85,7 +85,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 }
 
 func (m *matcher) matchesText(g *Group) bool {
-	if len(m.words) == 0 {
+	if len(m.terms) == 0 {
 		return true
 	}
 	m.text = m.text[:0]
@@ -94,7 +94,7 @@ func (m *matcher) matchesText(g *Group) bool {
 	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
-	return !slices.ContainsFunc(m.words, func(has termMatcher) bool { return !has(g, m.text) })
+	return !slices.ContainsFunc(m.terms, func(has termMatcher) bool { return !has(g, m.text) })
 }
 
 // appendLower appends s in lower case. It needs no temporary string for ASCII, which most texts are.

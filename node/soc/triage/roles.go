@@ -99,13 +99,13 @@ func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 	if len(candidates) == 0 {
 		return nil
 	}
-	standings, err := svc.statusesOf(candidates)
+	statuses, err := svc.statusesOf(candidates)
 	if err != nil {
 		return err
 	}
 	proofs := map[pair][]*Group{}
 	for i, g := range candidates {
-		if s := standings[i]; (s == nil || s.State != StateFalse) && len(proofs[g.pair()]) < proofsMax {
+		if s := statuses[i]; (s == nil || s.State != StateFalse) && len(proofs[g.pair()]) < proofsMax {
 			proofs[g.pair()] = append(proofs[g.pair()], g)
 		}
 	}

@@ -282,7 +282,7 @@ func TestAttacksFollowTheFilter(t *testing.T) {
 	for words, want := range map[string]string{"": "2 5 1", "exploit " + stranger: "1 1 0", "noise": "0 1 1"} {
 		all := must(o.Attacks(t.Context(), chen, Filter{Text: words}))
 		if got := fmt.Sprint(all.Total, all.Groups,
-			all.Loose); got != want || all.Total > 0 && all.Attacks[0].Groups != 2 {
+			all.Uncorrelated); got != want || all.Total > 0 && all.Attacks[0].Groups != 2 {
 			t.Errorf("%q: attacks, groups and loose ones are %s, want %s, and each attack whole", words, got, want)
 		}
 	}

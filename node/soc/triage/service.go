@@ -96,9 +96,9 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	if err != nil {
 		return Group{}, nil, err
 	}
-	g, c := *found, deriveHistory(read[0])
-	g.Status = c.status.current(time.Now(), found)
-	return g, append([]Act{}, c.acts...), nil
+	g, hist := *found, deriveHistory(read[0])
+	g.Status = hist.status.current(time.Now(), found)
+	return g, append([]Act{}, hist.acts...), nil
 }
 
 func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
@@ -109,7 +109,7 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	g, horizon, err := svc.recent.find(ctx, id)
 	if err == nil && from.Before(horizon) {
 		var stored map[ID]*Group
-		stored, _, err = svc.older.gather(ctx, Scope(id.asCase().Home+"!"), from, from)
+		stored, _, err = svc.older.load(ctx, Scope(id.asCase().Home+"!"), from, from)
 		g = mergeWithStored(g, stored[id])
 	}
 	switch {
@@ -130,7 +130,7 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 		return nil, err
 	}
 	list = make([]*Status, len(groups))
-	var places []int
+	var uncached []int
 	var cases []acts.Case
 	for i, g := range groups {
 		if g.place < len(svc.byPlace) && svc.byPlace[g.place].id == g.ID {
@@ -138,7 +138,7 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 		} else if s, known := svc.statuses[g.ID]; known {
 			list[i] = svc.cacheStatus(g, s)
 		} else {
-			places = append(places, i)
+			uncached = append(uncached, i)
 			cases = append(cases, g.ID.asCase())
 		}
 	}
@@ -146,7 +146,7 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for n, i := range places {
+	for n, i := range uncached {
 		list[i] = svc.cacheStatus(groups[i], deriveHistory(read[n]).status)
 		svc.statuses[groups[i].ID] = list[i]
 	}

@@ -132,17 +132,17 @@ func (r resemblance) compare(b resemblance) int {
 
 // bestMatches returns the most similar group of each other actor, best first.
 func bestMatches(g *Group, rows []row) []resemblance {
-	me := g.actor()
+	self := g.actor()
 	byTitle := map[string]string{}
 	best := map[actor]resemblance{}
 	tool := g.tool(byTitle)
-	byRules := ruleOverlaps(me, rows)
+	byRules := ruleOverlaps(self, rows)
 	var payload, theirs correlate.Sketch
 	payload.Set(g.Payload)
 	for _, r := range rows {
-		who := r.group.actor()
+		otherActor := r.group.actor()
 		found := resemblance{row: r}
-		if who == me || who.name == "" {
+		if otherActor == self || otherActor.name == "" {
 			continue
 		}
 		if g.Payload != "" && r.group.Payload != "" {
@@ -156,14 +156,14 @@ func bestMatches(g *Group, rows []row) []resemblance {
 			found.reason = ByTool
 			found.similarity = 100
 			found.tool = tool
-		case byRules[who] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
+		case byRules[otherActor] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
 			found.reason = ByRules
-			found.similarity = byRules[who]
+			found.similarity = byRules[otherActor]
 		default:
 			continue
 		}
-		if before, ok := best[who]; !ok || found.compare(before) < 0 {
-			best[who] = found
+		if before, ok := best[otherActor]; !ok || found.compare(before) < 0 {
+			best[otherActor] = found
 		}
 	}
 	return slices.SortedFunc(maps.Values(best), resemblance.compare)
@@ -171,7 +171,7 @@ func bestMatches(g *Group, rows []row) []resemblance {
 
 // ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as me, as two runs of one
 // tool do. Other detectors have too few rules to distinguish tools.
-func ruleOverlaps(me actor, rows []row) map[actor]int {
+func ruleOverlaps(self actor, rows []row) map[actor]int {
 	type hit struct {
 		actor
 		rule string
@@ -188,15 +188,15 @@ func ruleOverlaps(me actor, rows []row) map[actor]int {
 	for h := range hits {
 		t := tallies[h.actor]
 		t.all++
-		if hits[hit{me, h.rule}] {
+		if hits[hit{self, h.rule}] {
 			t.common++
 		}
 		tallies[h.actor] = t
 	}
-	for who, t := range tallies {
+	for otherActor, t := range tallies {
 		if overlap := correlate.Overlap(t.common, t.all,
-			tallies[me].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
-			out[who] = overlap
+			tallies[self].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
+			out[otherActor] = overlap
 		}
 	}
 	return out

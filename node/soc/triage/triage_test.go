@@ -135,7 +135,7 @@ func TestAGroupFromOpenToDoneAndBack(t *testing.T) {
 		do(chen, Decision{Verb: Take}, "", "taken chen@440100 0")
 		do(lin, Decision{Verb: Close}, "held", "taken chen@440100 0")
 		do(lin, Decision{Verb: Note, Text: "seen before"}, "", "taken chen@440100 0")
-		must(o.Undo(ctx, lin, do(lin, Decision{Verb: Take, Over: true}, "", "taken lin@440100 0")))
+		must(o.Undo(ctx, lin, do(lin, Decision{Verb: Take, Override: true}, "", "taken lin@440100 0")))
 		do(chen, Decision{Verb: Hand, To: &Person{Site: sibling}}, "site", "taken chen@440100 0")
 		do(chen, Decision{Verb: Hand, To: &Person{Name: "lin"}}, "", "handed lin@440100 1")
 		do(lin, Decision{Verb: Close}, "", "done lin@440100 0")

@@ -36,13 +36,13 @@ func (p *Policies) Issue(ctx context.Context, d Document, body string) error {
 
 // Issued implements Publisher.
 func (p *Policies) Issued(context.Context) (map[Document]string, error) {
-	sum, err := p.Subtree()
+	subtree, err := p.Subtree()
 	if err != nil {
 		return nil, err
 	}
 	issued := map[Document]string{}
 	return issued, p.Ledger.View(func(b *bbolt.Bucket) error {
-		for _, s := range sum.GetSites() {
+		for _, s := range subtree.GetSites() {
 			for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
 				if err := p.read(b, Document{kind, identity.Site(s.GetSite())}, issued); err != nil {
 					return fmt.Errorf("read the %s for %s: %w", kind, s.GetSite(), err)

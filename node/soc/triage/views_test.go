@@ -93,7 +93,7 @@ func TestASpreadOverThreeHostsIsOneAttackInItsTrueOrder(t *testing.T) {
 		o := newOffice(t)
 		o.spreadOverThreeHosts()
 		all := must(o.Attacks(t.Context(), chen, Filter{}))
-		if all.Total != 1 || all.Loose != 1 {
+		if all.Total != 1 || all.Uncorrelated != 1 {
 			t.Fatalf("%+v", all)
 		}
 		a := all.Attacks[0]

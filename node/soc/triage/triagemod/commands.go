@@ -137,7 +137,7 @@ func triageAttacksCommand() command.Command {
 				err = errors.Join(err, printAttack(f, &a))
 			}
 			e.Printf("%d alerts in %d groups: %d attacks, and %d groups beside them (%.1f : 1)\n",
-				all.Alerts, all.Groups, all.Total, all.Loose, float64(all.Alerts)/float64(max(all.Total+all.Loose, 1)))
+				all.Alerts, all.Groups, all.Total, all.Uncorrelated, float64(all.Alerts)/float64(max(all.Total+all.Uncorrelated, 1)))
 			return err
 		},
 	}
@@ -234,7 +234,7 @@ func describeAction(e command.Env, a *triage.Act) string {
 	switch {
 	case a.Undone:
 		s += e.T(" (undone)")
-	case a.Late:
+	case a.Preempted:
 		s += e.T(" (somebody else was first)")
 	}
 	if a.Text != "" {
@@ -280,7 +280,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&d.Hours))
 			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
-			f.BoolVar(&d.Over, "over", false, "also what somebody else has")
+			f.BoolVar(&d.Override, "over", false, "also what somebody else has")
 			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
 			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
 			to := f.String("to", "", "an account of this site, or the code of a site")

@@ -112,7 +112,7 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 // Caller returns the person who made the request.
 func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
-		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, Full: c.Session.Account.Full}
+		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, FullName: c.Session.Account.Full}
 	}
 	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
@@ -122,7 +122,7 @@ func (ad *Adapter) people() ([]triage.Person, error) {
 	list := []triage.Person{}
 	for _, a := range accounts {
 		if a.May(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
-			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, Full: a.Full})
+			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.Full})
 		}
 	}
 	return list, err
