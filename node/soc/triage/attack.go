@@ -19,9 +19,12 @@ const (
 // Attack is a set of groups that are related by their hosts and attack stages. It has no state of its own: actions
 // apply to its groups.
 type Attack struct {
-	ID         ID                `json:"id" doc:"that of its first group"`
-	Level      int               `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
-	Escalated  bool              `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
+	ID ID `json:"id" doc:"that of its first group"`
+	// Level is that of the most severe group (1 is critical, 4 is low). A breach has level 2 or worse, and level 1 once
+	// it has four stages.
+	Level     int  `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	Escalated bool `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
+	// Breached reports whether the attack reached a stage beyond mere attempts.
 	Breached   bool              `json:"breached" doc:"some stage lies beyond trying"`
 	Outcome    alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest of its groups"`
 	Stages     []correlate.Stage `json:"stages" doc:"in the order in which they were reached"`
@@ -104,6 +107,7 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	return out, nil
 }
 
+// urgency returns a sort key, lowest first: all breaches by level, then the other attacks by level.
 func urgency(a *correlate.Attack) alert.Level {
 	if a.Breached {
 		return a.Level
@@ -192,7 +196,8 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 			}
 		}
 		shown[g.Stage]++
-		// a wide scan must not crowd out the break-in
+		// If there are too many groups to list, each stage gets an equal share, so that a wide scan cannot crowd out
+		// the break-in.
 		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}

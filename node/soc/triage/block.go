@@ -108,6 +108,7 @@ func (svc *Service) checkConfirmation(want *Decision, g *Group, address string) 
 		named += " (" + asset + ")"
 	}
 	switch {
+	// The site's own victim cannot be blocked even with a confirmation; it must be isolated instead.
 	case want.Verb == Block && own && address == g.Victim && address != g.Attacker:
 		r = refuse("victim", "%s is the victim: to cut it off, isolate it", named)
 	case slices.Contains(want.Confirm, address), want.Verb == Block && !own:

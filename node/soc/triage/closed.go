@@ -13,8 +13,8 @@ import (
 // closedBatch is how many groups are read from the ledger at once.
 const closedBatch = 1024
 
-// closedGroups tracks which of the site's own groups are closed, by following the log of acts. Its size is bounded by
-// the log's.
+// closedGroups tracks which of the site's own alert groups are closed, by following the log of acts (recorded analyst
+// actions). Its size is bounded by the log's.
 type closedGroups struct {
 	mu          sync.Mutex
 	logPosition uint64
@@ -70,7 +70,7 @@ func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 		case a.Undone:
 		case a.Verb == Close && h.status.State == StateDone:
 			return a.At.Add(-foldWindow)
-		case a.Verb == False && h.status.State == StateFalse: // new alerts do not reopen it
+		case a.Verb == False && h.status.State == StateFalse: // New alerts do not reopen a false positive, so the group's whole day is resolved.
 			began, _ := id.dayStart()
 			return later(a.At, began.Add(day))
 		}

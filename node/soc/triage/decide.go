@@ -20,15 +20,20 @@ var ErrInvalid = errors.New("that cannot be done")
 
 // Decision is a user's request to apply an action to groups.
 type Decision struct {
-	Verb     Verb     `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
-	Groups   []ID     `json:"groups" minItems:"1" maxItems:"500"`
-	Text     string   `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
-	To       *Person  `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
-	Suppress string   `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
-	Hours    int      `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
-	Override bool     `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
-	Address  string   `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
-	Confirm  []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
+	Verb   Verb   `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
+	Groups []ID   `json:"groups" minItems:"1" maxItems:"500"`
+	Text   string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
+	// To is the recipient for Hand: a user of this site, or a site that can see the group.
+	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
+	// Suppress applies to False. It also silences the rule at the group's site, for this source and target ("pair") or
+	// for only one of them.
+	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
+	Hours    int    `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
+	Override bool   `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
+	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
+	// for Isolate.
+	Address string   `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
+	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
 // CreatesOrder reports whether the decision results in a block or a suppression, which is issued as a policy.
@@ -46,7 +51,7 @@ type Outcome struct {
 	Refused []Refusal `json:"refused"`
 }
 
-// Receipt identifies an act, so that it can be undone.
+// Receipt identifies an act (a recorded action on one group), so that it can be undone.
 type Receipt struct {
 	Group   ID     `json:"group" maxLength:"64"`
 	Act     string `json:"act" maxLength:"32"`
@@ -55,12 +60,14 @@ type Receipt struct {
 
 // Refusal explains why a group was left unchanged.
 type Refusal struct {
-	Group   ID      `json:"group"`
-	Code    string  `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
-	Text    string  `json:"text"`
-	Holder  *Person `json:"holder,omitempty" doc:"held: by whom"`
-	Address string  `json:"address,omitempty" doc:"confirm, victim: which"`
-	Asset   string  `json:"asset,omitempty" doc:"and what stands there"`
+	Group ID     `json:"group"`
+	Code  string `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
+	Text  string `json:"text"`
+	// Holder is the current assignee, for the code "held".
+	Holder *Person `json:"holder,omitempty" doc:"held: by whom"`
+	// Address and Asset identify the host concerned, for the codes "confirm" and "victim".
+	Address string `json:"address,omitempty" doc:"confirm, victim: which"`
+	Asset   string `json:"asset,omitempty" doc:"and what stands there"`
 }
 
 func refuse(code, format string, args ...any) *Refusal {
@@ -129,6 +136,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
+	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
 	if s.Holder != nil && !s.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override
 		if !decision.Override {
@@ -155,6 +163,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		if refusal != nil {
 			return nil, refusal
 		}
+		// The block or isolation is already in force, and no new duration was requested.
 		if decision.Hours == 0 &&
 			(decision.Verb == Block && s.BlockedAddress == address ||
 				decision.Verb == Isolate && !s.Isolated.IsZero() && decision.Address == "") {
@@ -163,6 +172,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		if refusal := svc.checkConfirmation(decision, g, address); refusal != nil {
 			return nil, refusal
 		}
+		// An isolation is recorded as a Block with the Isolate flag.
 		action.Verb, action.Isolate, action.Order = Block, decision.Verb == Isolate,
 			&Order{GroupKey{Source: address}, expiry(BlockHours)}
 	case decision.Suppress != "" && g.Detector == "platform":
@@ -245,6 +255,8 @@ func (svc *Service) commitActions(
 	return Outcome{}, acts.ErrChanged
 }
 
+// draftActs reads the history of each group, evaluates it and returns the acts to commit. out.Done[i] corresponds to
+// drafts[i].
 func (svc *Service) draftActs(
 	ids []ID, evaluate func(i int, c history) (*Action, *Refusal),
 ) (out Outcome, drafts []acts.Draft, err error) {
@@ -258,6 +270,7 @@ func (svc *Service) draftActs(
 		action, refusal := evaluate(i, hist)
 		began, _ := id.dayStart()
 		expires := began.Add(actRetention)
+		// Refuse if the group's acts have expired, or would expire before the order ends.
 		if action != nil && !expires.After(action.Order.maxUntil(time.Now())) {
 			refusal = refuse("old", "what is decided about it is kept until %s only",
 				beijing.Format(expires, time.DateOnly))

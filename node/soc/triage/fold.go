@@ -42,8 +42,8 @@ func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
-// foldRequests yields all rows, combining those whose newest alerts come from the same request. Within a combination,
-// the most informative comes first.
+// foldRequests yields all rows, combining those whose newest alerts come from the same network request. Within a
+// combination, the most informative row comes first.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
@@ -106,9 +106,11 @@ func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 		since := time.Duration(sorted[n].at - began)
 		switch {
 		case since == 0, g.SourcePort != 0 && since <= requestSpan:
-			// without ports there is no connection, and a request is one packet
+			// The row belongs to the same request. Without ports there is no connection, so only alerts on the same
+			// packet qualify.
 		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at &&
 			since <= signatureLag:
+			// A signature matched the delayed response to a web attack. Restart the window here, once per request.
 			began = sorted[n].at
 		default:
 			return n
@@ -122,7 +124,7 @@ func mostInformativeFirst(x, y row) int {
 	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {
 		return c
 	}
-	// the lowest sid
+	// Prefer the lowest signature ID. Comparing lengths first orders decimal strings numerically.
 	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID))
 }
 

@@ -28,7 +28,8 @@ const (
 // ErrNoStore is returned by Alerts.Stored on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
 
-// addPart merges a partial group into its group, and returns the group before and after.
+// addPart merges a partial group, which covers some of a group's alerts, into groups. It returns the group before and
+// after the merge; before is nil for a new group.
 func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.ComputeID()
 	part.activeMinutes.set(part.First)
@@ -64,24 +65,26 @@ type recentGroups struct {
 	mu     sync.Mutex
 	groups map[ID]*Group
 	list   []*Group  // the same groups in allocation order; iterating in map order is several times slower
-	free   []int     // empty places in list, the lowest last
+	free   []int     // 1-based indexes of the empty slots in list, the lowest last
 	since  time.Time // start of the first day held
 	missed time.Time // alerts up to this time may have been dropped for lack of capacity
 }
 
 // catchUp reads new alerts and returns the horizon: groups may lack alerts older than that.
 func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
-	// an extra hour, for "7 days" by a browser's clock
+	// The extra hour covers a browser that computes "the last 7 days" with a slower clock.
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
 		r.since = since
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
-	} else if since.Before(r.since) { // the clock was ahead
+	} else if since.Before(r.since) { // The clock was set back, so start over.
 		r.since, r.missed = since, time.Time{}
 		clear(r.groups)
 		r.rebuildFreeList()
 	}
 	missed, err := r.alerts.Fresh(ctx, r.since, func(part *Group) {
+		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.place is the 1-based
+		// slot index.
 		if before, after := addPart(r.groups, part); before != nil {
 			r.list[before.place-1] = after
 			after.place = before.place
@@ -129,7 +132,7 @@ func (r *recentGroups) evict() {
 	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
 	})
-	var ranks [][]*Group // the first of each site, the second of each, …
+	var ranks [][]*Group // ranks[n] holds the nth most important group of each county
 	counts := map[identity.Site]int{}
 	for _, g := range all {
 		n := counts[County(g.Origin)]

@@ -34,9 +34,10 @@ type GroupKey struct {
 	Detector  string `json:"detector"`
 	Rule      string `json:"rule,omitempty" doc:"a signature's sid, a Sigma rule's id"`
 	Indicator string `json:"indicator,omitempty"`
-	Entity    string `json:"entity,omitempty" doc:"whom it is about where that is no address"`
-	Source    string `json:"source,omitempty"`
-	Target    string `json:"target,omitempty"`
+	// Entity is the host or user that the alerts concern, when it is not identified by an address.
+	Entity string `json:"entity,omitempty" doc:"whom it is about where that is no address"`
+	Source string `json:"source,omitempty"`
+	Target string `json:"target,omitempty"`
 }
 
 // Group aggregates alerts with the same key. Its descriptive fields come from the newest alert.
@@ -45,18 +46,20 @@ type Group struct {
 	Origin identity.Site `json:"origin"`
 	GroupKey
 	Roles
-	OutcomeFrom ID        `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
-	Level       int       `json:"level" doc:"1 critical to 4 low"`
-	Msg         string    `json:"msg"`
-	TitleZH     string    `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
-	Category    string    `json:"category,omitempty"`
-	Port        uint16    `json:"port,omitempty" doc:"of the target"`
-	SourcePort  uint16    `json:"source_port,omitempty" doc:"of the newest alert"`
-	Zone        string    `json:"zone,omitempty" doc:"of the site's own end"`
-	Asset       string    `json:"asset,omitempty" doc:"what stands there"`
-	Count       uint64    `json:"count" doc:"matches, folded repeats included"`
-	First       time.Time `json:"first"`
-	Last        time.Time `json:"last"`
+	// OutcomeFrom is the group between the same attacker and victim that proved this attempt successful.
+	OutcomeFrom ID     `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
+	Level       int    `json:"level" doc:"1 critical to 4 low"`
+	Msg         string `json:"msg"`
+	TitleZH     string `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
+	Category    string `json:"category,omitempty"`
+	Port        uint16 `json:"port,omitempty" doc:"of the target"`
+	SourcePort  uint16 `json:"source_port,omitempty" doc:"of the newest alert"`
+	// Zone and Asset describe the endpoint that belongs to the site.
+	Zone  string    `json:"zone,omitempty" doc:"of the site's own end"`
+	Asset string    `json:"asset,omitempty" doc:"what stands there"`
+	Count uint64    `json:"count" doc:"matches, folded repeats included"`
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
 	// when this site committed the newest alert; zero for groups from the event store
 	Received         time.Time     `json:"-"`
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
@@ -100,6 +103,7 @@ func mergeGroups(a, b *Group) *Group {
 	merged.Count = a.Count + b.Count
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
+	// Keep the older attacker and victim if the newer part does not identify them.
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
@@ -113,6 +117,7 @@ func mergeGroups(a, b *Group) *Group {
 	return &merged
 }
 
+// asCase returns the key under which the group's acts (recorded analyst actions) are logged.
 func (id ID) asCase() acts.Case {
 	home, key, _ := strings.Cut(string(id), "-")
 	return acts.Case{Topic: topic, Home: identity.Site(home), Key: key}
@@ -146,6 +151,7 @@ func (m *minuteBitmap) set(t time.Time) {
 func (g *Group) alertTimes(yield func(int64) bool) {
 	first := g.First.UnixNano()
 	last := g.Last.UnixNano()
+	// began is the start of the group's day.
 	began := last - (last+int64(DayOffset))%int64(day)
 	for i := range g.activeMinutes {
 		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {

@@ -10,7 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Verb is the type of an act. The values are exchanged between sites and must never change.
+// Verb is the type of an act, which is a recorded analyst action on a group of alerts. The values are exchanged between
+// sites and must never change.
 type Verb string
 
 // Verbs.
@@ -55,6 +56,7 @@ func (p Person) String() string {
 	return p.Name + "@" + p.Site.String()
 }
 
+// covers reports whether p is other, or stands for everyone at other's site.
 func (p Person) covers(other Person) bool {
 	return p.Site == other.Site && (p.Name == "" || p.Name == other.Name)
 }
@@ -68,16 +70,18 @@ type Order struct {
 
 // Action is the content of an act. It is exchanged between sites as JSON, so fields may only be added.
 type Action struct {
-	Verb     Verb      `json:"verb"`
-	By       Person    `json:"by"`
-	Text     string    `json:"text,omitempty"`
-	To       *Person   `json:"to,omitempty"`
-	Order    *Order    `json:"order,omitempty"`
-	Override bool      `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
-	Isolate  bool      `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
-	Undoes   string    `json:"undoes,omitempty"`
-	UpTo     time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
-	Count    uint64    `json:"count,omitempty" doc:"and how many matches were"`
+	Verb     Verb    `json:"verb"`
+	By       Person  `json:"by"`
+	Text     string  `json:"text,omitempty"`
+	To       *Person `json:"to,omitempty"`
+	Order    *Order  `json:"order,omitempty"`
+	Override bool    `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
+	Isolate  bool    `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
+	Undoes   string  `json:"undoes,omitempty"`
+	// UpTo and Count are the time of the newest alert and the number of matches when the group was closed. Alerts
+	// beyond them reopen it.
+	UpTo  time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
+	Count uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
 
 // Act is an action as recorded in the history of its group.
@@ -92,13 +96,16 @@ type Act struct {
 
 // Status is the triage status that results from a group's acts.
 type Status struct {
-	State          State     `json:"state" enum:"open,taken,handed,false,done"`
-	Holder         *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
-	Blocked        time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
+	State State `json:"state" enum:"open,taken,handed,false,done"`
+	// Holder is the assignee: the person who took the group, was handed it or ended it.
+	Holder  *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
+	Blocked time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
+	// BlockedAddress is the blocked address. If there are several, it is the one whose block ends last.
 	BlockedAddress string    `json:"blocked_address,omitempty" doc:"which; of several, the one that is blocked longest"`
 	Isolated       time.Time `json:"isolated,omitzero" doc:"until when its victim is to be cut off"`
-	Suppressed     time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
-	Acts           int       `json:"acts,omitempty"`
+	// Suppressed is the time until which similar alerts are suppressed.
+	Suppressed time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
+	Acts       int       `json:"acts,omitempty"`
 
 	upTo      time.Time
 	upToCount uint64
@@ -144,7 +151,7 @@ func deriveHistory(list []acts.Act) (h history) {
 		if json.Unmarshal(raw.Body, &a.Action) != nil {
 			continue
 		}
-		// some times decode but do not encode, which would break every list with this act
+		// Some timestamps can be decoded but not encoded, which would break every response that includes this act.
 		if _, err := json.Marshal(a); err != nil {
 			continue
 		}

@@ -45,6 +45,7 @@ type Filter struct {
 	After  string    `query:"after" maxLength:"2048" doc:"\"next\" of the page before"`
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 
+	// Threats, Causes, Devices and Watches match a group's Threat, Cause, Device and Watch categories.
 	Threats []string `query:"threat,explode" maxItems:"8" doc:"this and the next three: as a group's fields of these names"`
 	Causes  []string `query:"cause,explode" maxItems:"8"`
 	Devices []string `query:"device,explode" maxItems:"8"`
@@ -75,7 +76,8 @@ func (sortByValues) Values() []string {
 // Query is a filter with options for sorting and grouping the result.
 type Query struct {
 	Filter
-	Sort  SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
+	Sort SortBy `query:"sort" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
+	// Order defaults to descending for times, severities and counts, and to ascending for texts and addresses.
 	Order string `query:"order" enum:"asc,desc" doc:"without it, the newest, gravest or most first, and texts and addresses ascending"`
 	Fold  bool   `query:"fold" doc:"groups whose newest alerts come from one request are one row"`
 	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
@@ -185,6 +187,7 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 	page := newPage[[]row](o, q.Limit)
 	count := 0
+	// A line is one displayed row: a single group or, with Fold, all groups of one request.
 	lines := slices.Chunk(rows, 1)
 	if q.Fold {
 		lines = foldRequests(rows)

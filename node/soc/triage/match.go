@@ -112,6 +112,8 @@ func appendLower(b []byte, s string) []byte {
 	return b
 }
 
+// facets holds the fields that a list can be filtered and counted by. newFacets and count must list them in the same
+// order.
 type facets [10]facet
 
 type facet struct {
@@ -163,6 +165,7 @@ func (f *facets) count(g *Group, state State) bool {
 		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
 		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
 	}
+	// failed is the index of the only facet that rejects the group, or -1.
 	failed := -1
 	for i, v := range values {
 		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {

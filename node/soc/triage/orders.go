@@ -32,8 +32,8 @@ type Publisher interface {
 }
 
 // Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or
-// have expired. The documents are derived from acts, so a user's action is a single commit, and a node that crashes
-// after it leaves nothing half done.
+// have expired. The documents are derived from acts (recorded analyst actions), so a user's action is a single commit,
+// and a node that crashes after it leaves nothing half done.
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
@@ -80,6 +80,7 @@ func (o *Orders) Run(ctx context.Context) error {
 	}
 }
 
+// publish renders the active orders as documents and issues those that have changed.
 func (o *Orders) publish(ctx context.Context) error {
 	if time.Since(o.issuedReadAt) > compareInterval {
 		issued, err := o.Publisher.Issued(ctx)
@@ -93,6 +94,7 @@ func (o *Orders) publish(ctx context.Context) error {
 		return err
 	}
 	lines := map[Document][]string{}
+	// Start with the documents already issued, so that one whose orders have all ended is reissued empty.
 	for d := range o.issued {
 		if o.tree.Contains(o.Log.Site, d.Site) {
 			lines[d] = nil
@@ -139,7 +141,7 @@ func (o *Orders) refreshActive() (err error) {
 	if err != nil {
 		return err
 	}
-	isInactive := func(a Act) bool { // a city keeps the orders of the city from which it took over a county
+	isInactive := func(a Act) bool { // Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the city from which it took over a county.
 		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) ||
 			!a.Order.Until.After(now)
 	}
@@ -160,6 +162,7 @@ func (o *Orders) refreshActive() (err error) {
 	return nil
 }
 
+// lineOf returns the document that an act's order belongs in, and the order's line in it.
 func lineOf(site identity.Site, a *Act) (Document, string) {
 	o := a.Order
 	if a.Verb == Block {

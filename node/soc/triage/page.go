@@ -17,6 +17,8 @@ type topN[T any] struct {
 	more    bool // some items were dropped, and the first limit items are sorted
 }
 
+// offer adds an item, unless it is already known to sort after the first limit items. It trims only when the buffer
+// exceeds twice the limit.
 func (t *topN[T]) offer(item T) {
 	t.items = append(t.items, item)
 	if n := len(t.items) - 1; t.more && t.compare(&t.items[n], &t.items[t.limit-1]) > 0 {
@@ -89,6 +91,8 @@ func (p *page[T]) finish(size func(T) int) (items []T, next string) {
 // defaultOrder is the name of the order of a list without parameters. Its cursors have the form TIME.ID.
 const defaultOrder = "-time-desc"
 
+// cursor encodes a position as a page token: TIME.ID for the default order, and otherwise the order's name, a dot, and
+// the position in base64.
 func (o *order) cursor(p *position) string {
 	if o.name == defaultOrder {
 		return fmt.Sprintf("%d.%s", p.at, p.id)

@@ -163,6 +163,7 @@ func (svc *Service) cacheStatus(g *Group, s *Status) *Status {
 
 // invalidateChanged drops the cached status of each group that has a new act since the last call.
 func (svc *Service) invalidateChanged() (err error) {
+	// If the cache is empty or too large, start afresh from the end of the log.
 	if len(svc.statuses) == 0 || len(svc.statuses) > 3*cmp.Or(svc.cfg.GroupsMax, groupsMax) {
 		svc.statuses = map[ID]*Status{}
 		svc.byPlace = nil

@@ -169,8 +169,8 @@ func bestMatches(g *Group, rows []row) []resemblance {
 	return slices.SortedFunc(maps.Values(best), resemblance.compare)
 }
 
-// ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as me, as two runs of one
-// tool do. Other detectors have too few rules to distinguish tools.
+// ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as self, as two runs of one
+// tool do, with the overlap in percent. Other detectors have too few rules to distinguish tools.
 func ruleOverlaps(self actor, rows []row) map[actor]int {
 	type hit struct {
 		actor

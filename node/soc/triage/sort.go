@@ -36,13 +36,14 @@ func (c ClockOffsets) lastAlertTime(g *Group) int64 {
 	return at
 }
 
-// sortKey is the value of a column.
+// sortKey is the value of the sorted column. Keys compare by high, then low, then text.
 type sortKey struct {
 	missing   bool // sorts last in both directions
 	high, low uint64
 	text      string
 }
 
+// numberKey flips the sign bit, so that signed numbers sort correctly as unsigned ones.
 func numberKey(n int64) sortKey { return sortKey{high: uint64(n) ^ 1<<63} }
 
 func textKey(s string) sortKey { return sortKey{missing: s == "", text: s} }
@@ -60,6 +61,7 @@ func addressKey(s string) sortKey {
 	return sortKey{high: binary.BigEndian.Uint64(b[:8]), low: binary.BigEndian.Uint64(b[8:])}
 }
 
+// levelKey negates the level, because level 1 is the most severe and must be the greatest key.
 func levelKey(l int) sortKey { return numberKey(-int64(l)) }
 
 func outcomeKey(o alert.Outcome) sortKey {
@@ -231,6 +233,7 @@ func (o *order) bucketPosition(b *bucket) position {
 	case "outcome":
 		p.sortKey = outcomeKey(b.outcome)
 	default:
+		// The sort is "name" or "name_zh".
 		switch o.by {
 		case "rule":
 			p.sortKey = b.newest.group.title(chinese)

@@ -53,6 +53,8 @@ func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 	})
 }
 
+// read adds the body of d's latest version to into. It adds nothing if d was never issued, and "" if this site does not
+// hold the highest version.
 func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) error {
 	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: DocumentPrefix + d.Site.String()}
 	highest, err := issue.Highest(b, key)

@@ -11,7 +11,8 @@ import (
 
 // Waiting summarizes the groups of the last seven days that need a person's attention.
 type Waiting struct {
-	Count   int       `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
+	Count int `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
+	// First holds at most ten of the counted groups: the most severe first, then those that have waited longest.
 	First   []Group   `json:"first" doc:"ten of them at most: the gravest, then those that have waited longest"`
 	Sites   []Untaken `json:"sites"`
 	Partial time.Time `json:"partial,omitzero" doc:"before this moment alerts were too many, and not all are counted"`
