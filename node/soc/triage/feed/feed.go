@@ -142,16 +142,16 @@ func fairShare(waiting map[sender]int, capacity int) int {
 // skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
 // which it skipped alerts, if any.
 func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
-	for i := range end {
-		f.next[i] = max(f.next[i], 1)
-		if end[i] <= f.next[i]+countedMax {
+	for journalIndex := range end {
+		f.next[journalIndex] = max(f.next[journalIndex], 1)
+		if end[journalIndex] <= f.next[journalIndex]+countedMax {
 			continue
 		}
-		first, err := f.Records.ByNumber(ctx, (end[i]-countedMax)<<1|uint64(i))
+		first, err := f.Records.ByNumber(ctx, (end[journalIndex]-countedMax)<<1|uint64(journalIndex))
 		if err != nil {
 			return missed, err
 		}
-		f.next[i] = end[i] - countedMax
+		f.next[journalIndex] = end[journalIndex] - countedMax
 		if first != nil && first.Received.After(missed) {
 			missed = first.Received
 		}
@@ -205,11 +205,11 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 		}
 		return !over
 	}
-	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, in *journal.Entry, number uint64) {
-		a := alertcodec.ToAPI(w, in.Origin.String(), nil)
-		a.Received = in.ReceivedTime().UTC()
+	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
+		a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
+		a.Received = entry.ReceivedTime().UTC()
 		if a.Detected.IsZero() {
-			a.Detected = in.IngestTime().UTC()
+			a.Detected = entry.IngestTime().UTC()
 		}
 		g := PartialGroup(&a)
 		g.Newest = number
@@ -243,8 +243,8 @@ func (f *Feed) Stored(
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
-		for _, ward := range f.Tree.Document().Wards(site) {
-			query += fmt.Sprintf(" OR %s:=%q*", event.Site, ward.Prefix())
+		for _, adopted := range f.Tree.Document().Wards(site) {
+			query += fmt.Sprintf(" OR %s:=%q*", event.Site, adopted.Prefix())
 		}
 		query += ") "
 	}
