@@ -147,6 +147,7 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed tim
 		if end[journalIndex] <= f.next[journalIndex]+countedMax {
 			continue
 		}
+		// An alert's number is its position shifted left by one, with the index of its journal in the lowest bit.
 		first, err := f.Records.ByNumber(ctx, (end[journalIndex]-countedMax)<<1|uint64(journalIndex))
 		if err != nil {
 			return missed, err
@@ -174,6 +175,7 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	if err != nil {
 		return missed, err
 	}
+	// The first pass only counts: it declines every batch, so nothing is decoded.
 	waiting := map[sender]int{}
 	if _, err := f.Records.Each(ctx, f.next, func(e *journal.Entry) bool {
 		if e.Received >= since.UnixNano() {
@@ -191,6 +193,7 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	f.reading.Store(int64(min(all, limit)))
 	defer f.reading.Store(0)
 	share := fairShare(waiting, limit)
+	// The second pass skips a sender's batches until fewer than share of its alerts remain after them.
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
@@ -243,6 +246,7 @@ func (f *Feed) Stored(
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
+		// Include the sites under this one whose codes lack its prefix.
 		for _, adopted := range f.Tree.Document().Wards(site) {
 			query += fmt.Sprintf(" OR %s:=%q*", event.Site, adopted.Prefix())
 		}
@@ -298,14 +302,15 @@ func (s storedRow) partialGroup() *triage.Group {
 		DestPort:  uint16(s.number("destination.port")),
 		Msg:       s["_msg"],
 		Category:  s["rule.category"],
-		Level:     5 - int(s.number("event.severity")),
-		Count:     s.number("matches"),
-		Time:      s.time("latest"),
-		Detected:  s.time("event.ingested"),
-		Zone:      s.label("fengsui_zone"),
-		Asset:     s.label("fengsui_asset"),
-		SrcPort:   uint16(s.number("source.port")),
-		Metadata:  map[string][]string{},
+		// Severity rises from 1 to 4, whereas level 1 is the most severe.
+		Level:    5 - int(s.number("event.severity")),
+		Count:    s.number("matches"),
+		Time:     s.time("latest"),
+		Detected: s.time("event.ingested"),
+		Zone:     s.label("fengsui_zone"),
+		Asset:    s.label("fengsui_asset"),
+		SrcPort:  uint16(s.number("source.port")),
+		Metadata: map[string][]string{},
 	}
 	for _, name := range []string{correlate.LabelStage, correlate.LabelTactic, correlate.LabelTechnique} {
 		a.Metadata[name] = strings.Fields(s.label(name))
