@@ -1,7 +1,7 @@
 package guidance
 
-// byClass holds the classtypes that are more specific than a category. It is keyed by their descriptions, because
-// alerts carry those.
+// byClass maps a rule's classtype to the topic that explains it. It holds the classtypes that are more specific than a
+// category, and is keyed by their descriptions, because alerts carry those.
 var byClass = map[string]*topic{
 	"Successful User Privilege Gain":                              &success,
 	"Successful Administrator Privilege Gain":                     &success,
@@ -28,8 +28,8 @@ var byClass = map[string]*topic{
 	"Crypto Currency Mining Activity Detected":                    &mining,
 }
 
-// byCategory is keyed by the second word of an Emerging Threats prefix. Categories that only name a protocol are
-// omitted, so the classtype decides.
+// byCategory maps a category to a topic. The category is the second word of an Emerging Threats prefix, such as EXPLOIT
+// in "ET EXPLOIT". Categories that only name a protocol are omitted, so the classtype decides.
 var byCategory = map[string]*topic{
 	"EXPLOIT":           &exploit,
 	"WEB_SPECIFIC_APPS": &webApp,

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Text is one text in both languages.
+// Text is one text in Chinese and English.
 type Text struct {
 	ZH string `json:"zh"`
 	EN string `json:"en"`
