@@ -93,7 +93,7 @@ NET is an address or a network. --system takes a business system of the director
 					g.Attacker,
 					g.Victim,
 					command.Word(g.Outcome),
-					formatStanding(e, g.Status),
+					formatStatus(e, g.Status),
 					groupTitle(e, &g),
 				}
 			})
@@ -165,7 +165,7 @@ func groupTitle(e command.Env, g *triage.Group) string {
 	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
 }
 
-func formatStanding(e command.Env, s triage.Status) string {
+func formatStatus(e command.Env, s triage.Status) string {
 	if s.Holder == nil {
 		return e.T(string(s.State))
 	}
@@ -198,7 +198,7 @@ func triageShowCommand() command.Command {
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
 				"matches",
 				e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
-				"state", formatStanding(e, g.Status)); err != nil {
+				"state", formatStatus(e, g.Status)); err != nil {
 				return err
 			}
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
@@ -371,7 +371,7 @@ The audit logs of both sites record who asked, and why.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			reason := f.String("why", "", "the reason, for the audit")
-			to := f.String("out", "", "file for the packets")
+			outPath := f.String("out", "", "file for the packets")
 			f.Alias("reason", "why")
 			if err := f.ParseArgs(args, 1, 1, "the id of an alert or a group"); err != nil {
 				return err
@@ -383,29 +383,29 @@ The audit logs of both sites record who asked, and why.
 			if err != nil {
 				return err
 			}
-			x, err := FetchEvidence(ctx, c, f.Args[0], *reason)
-			if err == nil && *to != "" && x.Capture != nil {
-				out := &command.LazyFile{Path: *to}
-				_, err = out.Write(x.Capture)
+			evidence, err := FetchEvidence(ctx, c, f.Args[0], *reason)
+			if err == nil && *outPath != "" && evidence.Capture != nil {
+				out := &command.LazyFile{Path: *outPath}
+				_, err = out.Write(evidence.Capture)
 				err = errors.Join(err, out.Close())
 			}
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, x)
+				return command.PrintJSON(e.Stdout, evidence)
 			}
-			for line := range strings.Lines(x.Rule) {
+			for line := range strings.Lines(evidence.Rule) {
 				fmt.Fprintln(e.Stdout, terminal.Clean(strings.TrimRight(line, "\r\n")))
 			}
-			rows := []any{"packets", fmt.Sprint(x.Packets[0] + x.Packets[1])}
-			for _, h := range x.Hits {
+			rows := []any{"packets", fmt.Sprint(evidence.Packets[0] + evidence.Packets[1])}
+			for _, h := range evidence.Hits {
 				rows = append(rows,
 					"matched", e.Sprintf("%s at byte %d of %s: %q", h.Option, h.Offset+h.From, h.Buffer, h.Data))
 			}
-			for _, one := range x.Events {
+			for _, event := range evidence.Events {
 				rows = append(rows,
-					"event", one["@timestamp"]+" "+cmp.Or(one["event.original"], one["message"], one["event.id"]))
+					"event", event["@timestamp"]+" "+cmp.Or(event["event.original"], event["message"], event["event.id"]))
 			}
 			return command.PrintPairs(e.Stdout, rows...)
 		},

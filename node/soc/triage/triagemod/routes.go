@@ -16,7 +16,7 @@ import (
 
 // builtinOf finds the built-in detection behind a group. An issued rule may have taken its id, so the title must agree
 // too.
-func builtinOf(s *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
+func builtinOf(router *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
 	d, err := builtins.Detection(g.Rule)
 	if err != nil || d.Title.ZH != g.TitleZH {
 		return nil
@@ -62,7 +62,7 @@ type UndoRequest struct {
 	Acts []triage.Receipt `json:"acts" minItems:"1" maxItems:"500"`
 }
 
-func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
+func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter) {
 	const tag = "triage"
 	svc := groups
 	type (
@@ -76,14 +76,14 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
 		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertGroups,
 		ID:      "alert-groups",
 		Need:    user.RightAlerts,
 		Summary: "Groups of like alerts, with facets and a histogram",
 	}, list)
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertExport,
 		ID:      "export-alert-groups",
@@ -91,7 +91,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		Need:    user.RightAlerts,
 		Summary: "The same groups, to be written into a file",
 	}, list)
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAttacks,
 		ID:      "attacks",
@@ -101,7 +101,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
 			return MapError(svc.Attacks(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertSystems,
 		ID:      "alerts-by-system",
@@ -111,7 +111,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
 			return MapError(svc.BySystem(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertMatches,
 		ID:      "matching-alert-groups",
@@ -121,7 +121,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
 			return MapError(svc.Matches(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertGuidance,
 		ID:      "alert-guidance",
@@ -130,10 +130,10 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 	},
 		func(ctx context.Context, in *idParam) (guidance.Guidance, error) {
 			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool {
-				return builtinOf(s, builtins, g) != nil
+				return builtinOf(router, builtins, g) != nil
 			}))
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteWaiting,
 		ID:      "waiting-alerts",
@@ -147,7 +147,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 			}
 			return w, err
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertGroup,
 		ID:      "alert-group",
@@ -157,11 +157,11 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		func(ctx context.Context, in *idParam) (AlertGroup, error) {
 			found, err := MapError(svc.Open(ctx, in.ID))
 			if err == nil {
-				found.Builtin = builtinOf(s, builtins, &found.Group)
+				found.Builtin = builtinOf(router, builtins, &found.Group)
 			}
 			return found, err
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertRule,
 		ID:      "alert-rule",
@@ -169,7 +169,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		Summary: "The rule that raised it",
 	},
 		func(ctx context.Context, in *idParam) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteColleagues,
 		ID:      "triage-people",
@@ -177,23 +177,23 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		Summary: "Who at this site may be handed a group",
 	},
 		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
-	decide := func(orders bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
+	decide := func(wantOrder bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
-			if in.Body.CreatesOrder() != orders {
+			if in.Body.CreatesOrder() != wantOrder {
 				return triage.Outcome{}, api.Problemf(api.CodeBadRequest,
 					"", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
 			return MapError(svc.Decide(ctx, svc.Caller(ctx), in.Body))
 		}
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteActs,
 		ID:      "triage",
 		Need:    user.RightTriage,
 		Summary: "Take groups, mark them false, hand them on, write a note",
 	}, decide(false))
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteOrders,
 		ID:       "triage-order",
@@ -201,7 +201,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		Need:     user.RightTriage,
 		Summary:  "Block the attacker, isolate the victim, or suppress",
 	}, decide(true))
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteUndo,
 		ID:      "undo-triage",

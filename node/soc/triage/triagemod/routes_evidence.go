@@ -14,8 +14,8 @@ type EvidenceRequest struct {
 	Why string `json:"why" minLength:"1" maxLength:"160" doc:"written into the audit here and where it lies"`
 }
 
-func evidenceRoutes(s *api.Router, groups *Adapter) {
-	type reasoned struct {
+func evidenceRoutes(router *api.Router, svc *Adapter) {
+	type evidenceInput struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body EvidenceRequest
 	}
@@ -29,8 +29,8 @@ func evidenceRoutes(s *api.Router, groups *Adapter) {
 		Need:             user.RightRaw,
 		Summary:          "Packets with their transcript, matched bytes and log lines, from the site that raised it",
 	}
-	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (forensics.Evidence, error) {
-		return MapError(groups.FetchEvidence(ctx, in.ID, in.Body.Why))
+	api.Handle(router, "triage", o, func(ctx context.Context, in *evidenceInput) (forensics.Evidence, error) {
+		return MapError(svc.FetchEvidence(ctx, in.ID, in.Body.Why))
 	})
 }
 

@@ -21,7 +21,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-func (m *Module) clocks() triage.ClockOffsets {
+func (m *Module) clockOffsets() triage.ClockOffsets {
 	view, _ := m.tree.View() // without a view, no site's clock is known to be ahead
 	return reparent.ClockOffsets(view)
 }
@@ -49,41 +49,41 @@ type Adapter struct {
 }
 
 func (m *Module) openTriage() error {
-	p := &Adapter{
+	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
 			Heads:   func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
 			Options: m.detection.Rules.Options,
 		},
 	}
-	p.acts = &acts.Log{
+	adapter.acts = &acts.Log{
 		Site:   m.Site,
 		Tree:   &m.Lineage,
 		Ledger: m.Table(schema.TableActs),
 		Sealer: m.Cred.Sealer,
 		Logger: m.Log.With("part", "triage"),
 	}
-	p.acts.Signatures = m.tree.Signatures
+	adapter.acts.Signatures = m.tree.Signatures
 	alerts := m.AlertFeed()
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
-	p.Service = triage.New(triage.Config{
-		Log:         p.acts,
+	adapter.Service = triage.New(triage.Config{
+		Log:         adapter.acts,
 		Alerts:      alerts,
 		WaitApplied: m.Settle,
-		Blockable:   p.checkBlockable,
-		Owner:       p.owner,
-		People:      p.people,
-		Clocks:      m.clocks,
+		Blockable:   adapter.checkBlockable,
+		Owner:       adapter.owner,
+		People:      adapter.people,
+		Clocks:      m.clockOffsets,
 		Systems:     m.systemsAt,
 		GroupsMax:   m.Limits.Value(limits.AlertGroups),
 	})
-	m.Limits.Watch(limits.AlertGroups, p.Service.CacheStats)
-	m.Service = p
+	m.Limits.Watch(limits.AlertGroups, adapter.Service.CacheStats)
+	m.Service = adapter
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
 		m.detection.Suppressions.SuppressedCount)
-	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)
-	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", p.acts.Shed)
+	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", adapter.acts.Refused)
+	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", adapter.acts.Shed)
 	return nil
 }
 
@@ -130,15 +130,15 @@ func (ad *Adapter) people() ([]triage.Person, error) {
 
 // checkBlockable rejects an address that the site at would refuse to block, since that site would then refuse its other
 // blocks too. This includes the addresses of the nodes on the path down to it.
-func (ad *Adapter) checkBlockable(at identity.Site, address string) error {
-	sum, err := ad.m.tree.Subtree()
+func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
+	subtree, err := ad.m.tree.Subtree()
 	if err != nil {
 		return err
 	}
 	var nodes []string
-	for _, s := range sum.GetSites() {
+	for _, s := range subtree.GetSites() {
 		for _, node := range s.GetNodes() {
-			if ad.m.Lineage.Carries(identity.Site(s.GetSite()), at) {
+			if ad.m.Lineage.Carries(identity.Site(s.GetSite()), site) {
 				nodes = append(nodes, node.GetAddress())
 			}
 		}
@@ -148,11 +148,11 @@ func (ad *Adapter) checkBlockable(at identity.Site, address string) error {
 
 // owner returns the asset name of an address, and whether the address belongs to the site at. It consults that site's
 // directory and, for this site, also the home network and the asset file.
-func (ad *Adapter) owner(at identity.Site, address string) (asset string, own bool) {
-	registered := ad.m.dispatch.Service.Asset(at, address)
+func (ad *Adapter) owner(site identity.Site, address string) (asset string, own bool) {
+	registered := ad.m.dispatch.Service.Asset(site, address)
 	asset = registered.Name
 	own = registered.Unit != ""
-	if a, err := netip.ParseAddr(address); err == nil && at == ad.m.Site {
+	if a, err := netip.ParseAddr(address); err == nil && site == ad.m.Site {
 		listed, _ := ad.m.enrich.Assets.Find(a)
 		asset = cmp.Or(asset, listed.Name)
 		own = own || ad.m.enrich.Inside(a)
