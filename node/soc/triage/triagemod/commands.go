@@ -249,7 +249,7 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	// a site above the deciding one has no such policy
+	// The error is ignored, because a site above the one that ordered the block has no such policy.
 	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {

@@ -14,8 +14,8 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// builtinOf finds the built-in detection behind a group. An issued rule may have taken its id, so the title must agree
-// too.
+// builtinOf returns the built-in detection that raised a group, or nil. A rule from a policy may use the same ID, so
+// the title must match too.
 func builtinOf(router *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
 	d, err := builtins.Detection(g.Rule)
 	if err != nil || d.Title.ZH != g.TitleZH {
@@ -44,10 +44,12 @@ const (
 
 // AlertGroup is a group of similar alerts, with the actions taken on it.
 type AlertGroup struct {
-	Group  triage.Group     `json:"group"`
-	Acts   []triage.Act     `json:"acts" doc:"of all tiers, the oldest first"`
-	Alert  *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
-	Parent string           `json:"parent,omitempty" doc:"of this site"`
+	Group triage.Group `json:"group"`
+	// Acts are the analysts' actions on the group at every level of the site tree, oldest first.
+	Acts  []triage.Act     `json:"acts" doc:"of all tiers, the oldest first"`
+	Alert *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
+	// Parent is the code of this site's parent site.
+	Parent string `json:"parent,omitempty" doc:"of this site"`
 
 	Builtin *api.BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
 }
@@ -177,6 +179,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "Who at this site may be handed a group",
 	},
 		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
+	// decide returns the handler for RouteOrders if wantOrder is set, and otherwise the one for RouteActs. An order is
+	// a block, an isolation or a suppression. Orders have their own route because they may need approval.
 	decide := func(wantOrder bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
 			if in.Body.CreatesOrder() != wantOrder {

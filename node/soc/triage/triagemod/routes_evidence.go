@@ -11,6 +11,7 @@ import (
 
 // EvidenceRequest asks for an alert's evidence.
 type EvidenceRequest struct {
+	// Why is the reason for the access. It is audited at this site and at the site that stores the evidence.
 	Why string `json:"why" minLength:"1" maxLength:"160" doc:"written into the audit here and where it lies"`
 }
 
@@ -20,11 +21,12 @@ func evidenceRoutes(router *api.Router, svc *Adapter) {
 		Body EvidenceRequest
 	}
 	o := api.Operation{
-		Method:           "POST",
-		Path:             RouteAlertEvidence,
-		ID:               "alert-evidence",
-		ReadOnly:         true,
-		Approval:         user.ApproveRaw,
+		Method:   "POST",
+		Path:     RouteAlertEvidence,
+		ID:       "alert-evidence",
+		ReadOnly: true,
+		Approval: user.ApproveRaw,
+		// Only the requester may see the response, so the requester repeats the call after approval.
 		RequesterRepeats: true,
 		Need:             user.RightRaw,
 		Summary:          "Packets with their transcript, matched bytes and log lines, from the site that raised it",

@@ -87,6 +87,7 @@ func (m *Module) openTriage() error {
 	return nil
 }
 
+// AlertFeed returns a new feed of the alerts in this node's ledger and event store.
 func (m *Module) AlertFeed() *feed.Feed {
 	return &feed.Feed{
 		Tree:    &m.Lineage,
@@ -117,6 +118,7 @@ func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
 
+// people returns the active accounts that may triage alerts.
 func (ad *Adapter) people() ([]triage.Person, error) {
 	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
@@ -128,8 +130,8 @@ func (ad *Adapter) people() ([]triage.Person, error) {
 	return list, err
 }
 
-// checkBlockable rejects an address that the site at would refuse to block, since that site would then refuse its other
-// blocks too. This includes the addresses of the nodes on the path down to it.
+// checkBlockable rejects an address that site would refuse to block, because site would then refuse its other blocks
+// too. Such addresses include those of the nodes through which site's data may pass.
 func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	subtree, err := ad.m.tree.Subtree()
 	if err != nil {
@@ -146,8 +148,8 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	return policy.Blockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
-// owner returns the asset name of an address, and whether the address belongs to the site at. It consults that site's
-// directory and, for this site, also the home network and the asset file.
+// owner returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
+// directory and, for the local site, also the home network and the asset file.
 func (ad *Adapter) owner(site identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(site, address)
 	asset = registered.Name
@@ -189,7 +191,7 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 		return out, err
 	}
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	// the event store may hold numbers from an earlier ledger
+	// The event store may hold record numbers from an earlier ledger, so check that the alert belongs to this group.
 	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID {
 		out.Alert = newest
 	}
