@@ -53,7 +53,7 @@ type Config struct {
 type Index struct {
 	cfg    Config
 	source Source        // used by Run alone; nil until the first update
-	wake   chan struct{} // a query waits for an update
+	wake   chan struct{} // signals that a query waits for an update
 
 	updateMu   sync.Mutex
 	nextUpdate chan struct{} // closed at the end of the first update that begins from now on
@@ -113,6 +113,8 @@ func (in *Index) beginUpdate() chan struct{} {
 	return done
 }
 
+// awaitWork waits until the next update is due: at once if a query waits, batchDelay after the ledger changes, and
+// otherwise after pollInterval.
 func (in *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
 	timer := time.NewTimer(pollInterval)
 	defer timer.Stop()
@@ -202,6 +204,7 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	defer in.mu.Unlock()
 	in.store = next
 	in.store.ownership = ownership
+	// Expiry scans every list, so it runs at most once per windowMargin.
 	if keepSince-in.store.since > int64(windowMargin) {
 		in.store.expire(keepSince)
 	}

@@ -65,6 +65,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 			}
 			e := &l.entries[n]
 			switch {
+			// The first three cases skip an entry that is too old, has changed owner, or was already counted.
 			case e.nanos < since.UnixNano():
 			case outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]):
 			case i > 0 && e.belongsToAny(ownership, q.Owners[:i]): // it was counted in an earlier list

@@ -63,7 +63,7 @@ var noOwner = directory.Owner{}
 type store struct {
 	maxBytes  int
 	ownership *directory.Ownership // by which the entries were distributed
-	since     int64                // older alerts are not kept
+	since     int64                // in Unix nanoseconds; older alerts are not kept
 
 	lists  map[directory.Owner]*list
 	titles map[titleKey]*title
@@ -83,7 +83,7 @@ func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store 
 
 // summarize makes the entry of an alert, with a title that is not shared yet.
 func summarize(a *api.Alert) entry {
-	// The ledger's reader has written these texts. An alert may lack either address.
+	// Parse errors are ignored, because the ledger's reader formatted these texts. An alert may lack either address.
 	id, _ := journal.ParseID(a.ID)
 	source, _ := netip.ParseAddr(a.SrcIP)
 	target, _ := netip.ParseAddr(a.DestIP)
@@ -103,6 +103,7 @@ func (s *store) add(e entry) {
 	}
 	sourceOwners := s.ownership.OwnersOf(e.source)
 	targetOwners := s.ownership.OwnersOf(e.target)
+	// Alerts without an owner are kept only for redistribute, which a lossy store cannot use.
 	if len(sourceOwners)+len(targetOwners) == 0 && !s.lossy {
 		s.addToList(noOwner, e)
 	}
