@@ -144,12 +144,12 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		return false, err
 	}
 	start := time.Now()
-	tried := map[journal.RunRef]bool{}
+	dropTried := map[journal.RunRef]bool{}
 	do := func(j job) {
-		if tried[runRef(j.run)] && j.action == actionDrop {
+		if dropTried[runRef(j.run)] && j.action == actionDrop {
 			return
 		}
-		tried[runRef(j.run)] = j.action == actionDrop
+		dropTried[runRef(j.run)] = j.action == actionDrop
 		if jobErr := j.do(ctx); jobErr != nil {
 			err = fmt.Errorf("%s %s: %w", j.action, runRef(j.run), jobErr)
 		}
@@ -228,8 +228,8 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 
 // jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work.
 func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
-	held := slices.Contains(run.Holders, m.cfg.Node)
-	has := run.Sealed && m.cfg.Archive.Has(run.Segment)
+	isHolder := slices.Contains(run.Holders, m.cfg.Node)
+	hasFile := run.Sealed && m.cfg.Archive.Has(run.Segment)
 	command := func(kind uint16, body []byte) func(context.Context) error {
 		return func(ctx context.Context) error { return m.propose(ctx, kind, body) }
 	}
@@ -240,7 +240,7 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 		}
 		return nil, false
 	case run.Expired:
-		if has {
+		if hasFile {
 			return &job{
 				"removing", run, func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) },
 			}, false
@@ -251,7 +251,7 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 			return &job{"sealing", run, func(ctx context.Context) error { return m.seal(ctx, run) }}, false
 		}
 		return nil, false
-	case !has || !held:
+	case !hasFile || !isHolder:
 		return &job{"holding", run, func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }}, false
 	case !run.Dropped && isLeader && m.hasMajority(run.Holders):
 		return &job{

@@ -31,19 +31,19 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 	if err != nil {
 		return nil, err
 	}
-	parts := map[identity.Site]uint64{}
+	bytesByChild := map[identity.Site]uint64{}
 	for origin, bytes := range segment.Shares() {
-		parts[m.cfg.Child(identity.Site(origin))] += bytes
+		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
 	}
-	m.usageCache[d] = parts
-	return parts, nil
+	m.usageCache[d] = bytesByChild
+	return bytesByChild, nil
 }
 
 // computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
-	s.parts = map[*journal.Run]map[identity.Site]uint64{}
-	s.used = map[identity.Site]uint64{}
+	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
+	s.bytesByChild = map[identity.Site]uint64{}
 	known := m.usageCache
 	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
 	for _, runs := range s.runs {
@@ -60,9 +60,9 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 				errs = append(errs, err)
 				continue
 			}
-			s.parts[r] = parts
+			s.bytesByRun[r] = parts
 			for site, bytes := range parts {
-				s.used[site] += bytes
+				s.bytesByChild[site] += bytes
 			}
 		}
 	}
@@ -73,8 +73,8 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 // part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
 	rest := s.usage.Quota / 100 * shedPercent
-	sizes := make([]uint64, 0, len(s.used))
-	for _, n := range s.used {
+	sizes := make([]uint64, 0, len(s.bytesByChild))
+	for _, n := range s.bytesByChild {
 		sizes = append(sizes, n)
 	}
 	slices.Sort(sizes)
@@ -100,7 +100,7 @@ type eviction struct {
 func (s *survey) nextEviction(now time.Time) *eviction {
 	share := s.fairShare()
 	var overShare, others []identity.Site
-	for site, bytes := range s.used {
+	for site, bytes := range s.bytesByChild {
 		if bytes > share {
 			overShare = append(overShare, site)
 		} else {
@@ -109,7 +109,7 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 	}
 	for _, sites := range [][]identity.Site{overShare, others} {
 		slices.SortFunc(sites, func(a, b identity.Site) int {
-			return cmp.Or(cmp.Compare(s.used[b], s.used[a]), cmp.Compare(a, b))
+			return cmp.Or(cmp.Compare(s.bytesByChild[b], s.bytesByChild[a]), cmp.Compare(a, b))
 		})
 		for _, protected := range []bool{false, true} {
 			for _, site := range sites {
@@ -128,9 +128,9 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 	for _, class := range sheddableClasses() {
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
-				young := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.parts[r][site] > 0 &&
-					young == protected && (r.End() <= s.delivered[class]) == delivered
+				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
+				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.bytesByRun[r][site] > 0 &&
+					isProtected == protected && (r.End() <= s.delivered[class]) == delivered
 			})
 			if i >= 0 {
 				return s.runs[class][i]
@@ -148,25 +148,25 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 	start := time.Now()
 	used := s.usage.Bytes
 	for used*100 > s.usage.Quota*shedPercent {
-		v := s.nextEviction(now)
-		if v == nil || v.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
+		next := s.nextEviction(now)
+		if next == nil || next.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
 			break
 		}
-		bytes := s.parts[v.run][v.owner]
-		soleOwner := len(s.parts[v.run]) == 1
-		throttled[v.owner] = v.owner != m.cfg.Site
-		if err == nil && m.cfg.IsLeader() && (!throttled[v.owner] || m.maintenance.throttled[v.owner]) &&
+		bytes := s.bytesByRun[next.run][next.owner]
+		soleOwner := len(s.bytesByRun[next.run]) == 1
+		throttled[next.owner] = next.owner != m.cfg.Site
+		if err == nil && m.cfg.IsLeader() && (!throttled[next.owner] || m.maintenance.throttled[next.owner]) &&
 			time.Since(start) < idleInterval {
-			if err = m.evict(ctx, v, soleOwner); err == nil {
+			if err = m.evict(ctx, next, soleOwner); err == nil {
 				s.usage.Bytes -= min(bytes, s.usage.Bytes)
 			}
 			if err == nil && soleOwner {
-				v.run.Expired = true
-				s.usage.Shed += v.run.Records
+				next.run.Expired = true
+				s.usage.Shed += next.run.Records
 			}
 		}
-		s.parts[v.run] = without(s.parts[v.run], v.owner)
-		s.used[v.owner] -= bytes
+		s.bytesByRun[next.run] = without(s.bytesByRun[next.run], next.owner)
+		s.bytesByChild[next.owner] -= bytes
 		used -= min(bytes, used)
 	}
 	m.maintenance.throttled = throttled
@@ -183,32 +183,32 @@ func without(parts map[identity.Site]uint64, site identity.Site) map[identity.Si
 	return rest
 }
 
-func (m *Manager) evict(ctx context.Context, v *eviction, soleOwner bool) (err error) {
+func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (err error) {
 	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
-	if !soleOwner || v.owner != m.cfg.Site {
-		reason += fmt.Sprintf(" and %s has the most in it", v.owner)
+	if !soleOwner || target.owner != m.cfg.Site {
+		reason += fmt.Sprintf(" and %s has the most in it", target.owner)
 	}
-	if v.protected {
+	if target.protected {
 		reason += "; the law wanted this kept: T/DSAG 003-2025 §6.2 c"
 	}
 	if soleOwner {
-		err = m.shed(ctx, v.run, reason)
+		err = m.shed(ctx, target.run, reason)
 	} else {
-		err = m.trim(ctx, v.run, v.owner, reason)
+		err = m.trim(ctx, target.run, target.owner, reason)
 	}
 	if err != nil {
-		return fmt.Errorf("discarding the records of %s in %s: %w", v.owner, runRef(v.run), err)
+		return fmt.Errorf("discarding the records of %s in %s: %w", target.owner, runRef(target.run), err)
 	}
-	m.cfg.Logger.Error("history: records are discarded to free space", "run", runRef(v.run).String(), "of", v.owner,
+	m.cfg.Logger.Error("history: records are discarded to free space", "run", runRef(target.run).String(), "of", target.owner,
 		"reason", reason)
 	return nil
 }
 
 // shares lists the usage of each child, the largest first.
 func (m *Manager) shares(s *survey) (list []FairShare) {
-	share := s.fairShare()
-	for site, bytes := range s.used {
-		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: share})
+	limit := s.fairShare()
+	for site, bytes := range s.bytesByChild {
+		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: limit})
 	}
 	slices.SortFunc(list, func(a, b FairShare) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site))
@@ -224,10 +224,10 @@ func (m *Manager) ThrottleReason(child identity.Site, class wire.Class) string {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, p := range m.stats.Usage.Shares {
-		if p.Site == child && p.Throttled {
+	for _, share := range m.stats.Usage.Shares {
+		if share.Site == child && share.Throttled {
 			return fmt.Sprintf("the archive of %s is full: %s has %d MB in it, its share is %d MB. Records wait until room was made, at the cost of older ones of %s",
-				m.cfg.Site, child, p.Bytes>>20, p.FairShare>>20, child)
+				m.cfg.Site, child, share.Bytes>>20, share.FairShare>>20, child)
 		}
 	}
 	return ""

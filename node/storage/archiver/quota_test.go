@@ -208,7 +208,7 @@ func TestShares(t *testing.T) {
 		"two floods beside a small one": {map[identity.Site]uint64{"a": 50, "b": 800, "c": 900}, 450},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &survey{usage: Usage{Quota: 1000}, used: c.used}
+			s := &survey{usage: Usage{Quota: 1000}, bytesByChild: c.used}
 			if got := s.fairShare(); got != c.want {
 				t.Errorf("%d, want %d", got, c.want)
 			}

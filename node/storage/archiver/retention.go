@@ -62,12 +62,12 @@ type Usage struct {
 
 // survey is a snapshot of all runs and of the space that they use.
 type survey struct {
-	usage     Usage
-	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
-	delivered map[wire.Class]uint64         // the parent holds everything before this position
-	obsolete  []archive.Digest              // segments that are no longer needed
-	parts     map[*journal.Run]map[identity.Site]uint64
-	used      map[identity.Site]uint64 // total bytes per child
+	usage        Usage
+	runs         map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
+	delivered    map[wire.Class]uint64         // the parent holds everything before this position
+	obsolete     []archive.Digest              // segments that are no longer needed
+	bytesByRun   map[*journal.Run]map[identity.Site]uint64
+	bytesByChild map[identity.Site]uint64 // total bytes per child
 }
 
 func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
@@ -76,7 +76,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		delivered: map[wire.Class]uint64{},
 		usage:     Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
 	}
-	first, recent := now, uint64(0)
+	recentSince, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
 		s.delivered[class] = state.Above
@@ -106,17 +106,17 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			s.usage.Segments++
 			s.usage.Bytes += size
 			if now.Sub(newest) < 30*day {
-				recent += size
-				if opened.Before(first) {
-					first = opened
+				recentBytes += size
+				if opened.Before(recentSince) {
+					recentSince = opened
 				}
 			}
 		}
 	}); err != nil {
 		return nil, err
 	}
-	if over := min(now.Sub(first), 30*day); recent > 0 && over >= time.Hour {
-		perDay := float64(recent) / (float64(over) / float64(day))
+	if elapsed := min(now.Sub(recentSince), 30*day); recentBytes > 0 && elapsed >= time.Hour {
+		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
 		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, 36500))
 	}
 	return s, nil
@@ -265,12 +265,12 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 
 // scrub verifies one whole segment, at a rate that covers every segment once a month.
 func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
-	var next, first *archive.Digest
+	var next, lowest *archive.Digest
 	for _, runs := range s.runs {
 		for _, r := range runs {
 			d := archive.Digest(r.Segment)
-			if first == nil || string(d[:]) < string(first[:]) {
-				first = &d
+			if lowest == nil || string(d[:]) < string(lowest[:]) {
+				lowest = &d
 			}
 			if string(d[:]) > string(m.maintenance.lastScrubbed[:]) && (next == nil || string(d[:]) < string(next[:])) {
 				next = &d
@@ -278,7 +278,7 @@ func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 		}
 	}
 	if next == nil {
-		next = first
+		next = lowest
 	}
 	if next == nil || now.Sub(m.maintenance.scrubbed) < scrubPeriod/time.Duration(s.usage.Segments) ||
 		!m.cfg.Archive.Has(*next) {

@@ -136,9 +136,9 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 }
 
 func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
-	made, known := m.trims[runRef(r)]
+	result, known := m.trims[runRef(r)]
 	switch {
-	case m.cfg.IsLeader() && (!known || made.segment != r.Next.Segment):
+	case m.cfg.IsLeader() && (!known || result.segment != r.Next.Segment):
 		// cancel the trim: only the previous leader knew its gaps
 		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0))
 	case !slices.Contains(r.Next.Holders, m.cfg.Node):
@@ -149,7 +149,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 	case m.cfg.IsLeader() && m.hasMajority(r.Next.Holders):
 		voters := len(m.cfg.Voters())
 		if err := m.propose(ctx, journal.KindTrimmed,
-			journal.TrimmedBody(runRef(r), r.Next.Segment, voters, made.stretches)); err != nil {
+			journal.TrimmedBody(runRef(r), r.Next.Segment, voters, result.stretches)); err != nil {
 			return err
 		}
 		delete(m.trims, runRef(r))
