@@ -54,7 +54,7 @@ const (
 	stalledRuns = 32 // above this, the other voters are evidently not taking segments, so polling faster would not help
 )
 
-// Manager moves a node's closed runs into segments.
+// Manager moves a node's closed runs (completed ranges of journal records) from the Raft state into segment files.
 type Manager struct {
 	cfg Config
 
@@ -107,6 +107,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		if waiting := m.Stats().Waiting; err == nil && waiting > 0 && waiting <= stalledRuns {
 			minWait = backlogPollInterval
 		}
+		// The first minWait of the pause is unconditional. A change in the ledger cuts the rest short.
 		if !task.Sleep(ctx, min(wait, minWait)) {
 			break
 		}
@@ -146,6 +147,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	start := time.Now()
 	dropTried := map[journal.RunRef]bool{}
 	do := func(j job) {
+		// Planning again can yield the same drop job, so try it only once per step.
 		if dropTried[runRef(j.run)] && j.action == actionDrop {
 			return
 		}
@@ -172,6 +174,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	return len(jobs) > 0, errors.Join(err, m.maintain(ctx))
 }
 
+// actionDrop names the job that removes a run's records from the state once a majority holds its segment.
 const actionDrop = "dropping"
 
 // refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it.
@@ -226,7 +229,9 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	return append(waiting, missing...), nil
 }
 
-// jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work.
+// jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work. A
+// run is closed, sealed (the leader writes its segment), held (each node stores and confirms the segment), dropped (its
+// records leave the state) and finally expired, in that order.
 func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	isHolder := slices.Contains(run.Holders, m.cfg.Node)
 	hasFile := run.Sealed && m.cfg.Archive.Has(run.Segment)

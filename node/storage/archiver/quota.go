@@ -88,7 +88,8 @@ func (s *survey) fairShare() (share uint64) {
 	return share
 }
 
-// eviction identifies the records of one child in one run.
+// eviction identifies the records of one child site in one run, a range of journal records that is archived as one
+// segment.
 type eviction struct {
 	run       *journal.Run
 	owner     identity.Site
@@ -129,6 +130,8 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
+				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
+				// records of the site.
 				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.bytesByRun[r][site] > 0 &&
 					isProtected == protected && (r.End() <= s.delivered[class]) == delivered
 			})
@@ -155,6 +158,8 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		bytes := s.bytesByRun[next.run][next.owner]
 		soleOwner := len(s.bytesByRun[next.run]) == 1
 		throttled[next.owner] = next.owner != m.cfg.Site
+		// This site's own records are evicted at once, and a child's only if it was already throttled at the last
+		// survey. Without an eviction the loop still continues, to find all children to throttle.
 		if err == nil && m.cfg.IsLeader() && (!throttled[next.owner] || m.maintenance.throttled[next.owner]) &&
 			time.Since(start) < idleInterval {
 			if err = m.evict(ctx, next, soleOwner); err == nil {
@@ -183,6 +188,8 @@ func without(parts map[identity.Site]uint64, site identity.Site) map[identity.Si
 	return rest
 }
 
+// evict discards one owner's records from a run: the whole run if it has no other owner, or else by rewriting its
+// segment without them.
 func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (err error) {
 	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
 	if !soleOwner || target.owner != m.cfg.Site {

@@ -15,8 +15,8 @@ import (
 // backgroundBlockDelay is the pause after each block that is read in the background.
 const backgroundBlockDelay = 5 * time.Millisecond
 
-// readBlock reads the entries of one block. It computes the head before each entry from the preceding records of the
-// same stream, so the hash chain verifies them.
+// readBlock reads the entries of one block. It computes each entry's head (the hash of its stream's chain before it)
+// from the preceding records of the same stretch (consecutive records of one stream), so the hash chain verifies them.
 func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*journal.Entry, error) {
 	batches, err := s.Block(ctx, i)
 	if err != nil {

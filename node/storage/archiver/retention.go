@@ -60,12 +60,14 @@ type Usage struct {
 	Alarm    string      // set while an operator should act
 }
 
-// survey is a snapshot of all runs and of the space that they use.
+// survey is a snapshot of all runs (ranges of journal records, each archived as one segment) and of the space that they
+// use.
 type survey struct {
-	usage        Usage
-	runs         map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
-	delivered    map[wire.Class]uint64         // the parent holds everything before this position
-	obsolete     []archive.Digest              // segments that are no longer needed
+	usage     Usage
+	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
+	delivered map[wire.Class]uint64         // the parent holds everything before this position
+	obsolete  []archive.Digest              // segments that are no longer needed
+	// bytesByRun holds the bytes of each child in each run.
 	bytesByRun   map[*journal.Run]map[identity.Site]uint64
 	bytesByChild map[identity.Site]uint64 // total bytes per child
 }
@@ -84,11 +86,14 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
+				// Given counts the records that were trimmed from the run. If the run expired early, the rest are lost
+				// too.
 				s.usage.Shed += r.Given
 				if r.Expired {
 					s.usage.Shed += r.Records - r.Given
 				}
 			}
+			// Past is the segment that a trim has replaced.
 			if r.Past != (journal.Hash{}) {
 				s.obsolete = append(s.obsolete, archive.Digest(r.Past))
 			}
@@ -99,6 +104,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 				continue
 			}
 			size := r.Size
+			// Next is a trimmed segment that is about to replace the current one.
 			if r.Next.Any() {
 				size = r.Next.Size
 			}
@@ -115,6 +121,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	}); err != nil {
 		return nil, err
 	}
+	// Estimate how many days fit in the quota from recent growth, up to 100 years.
 	if elapsed := min(now.Sub(recentSince), 30*day); recentBytes > 0 && elapsed >= time.Hour {
 		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
 		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, 36500))
@@ -129,6 +136,7 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Retention.forClass(class) {
 				break // the remaining runs are newer
 			}
+			// Skip runs whose records are still in the Raft state, and runs that an operator has put on hold.
 			if !r.Dropped || r.Held {
 				continue
 			}
@@ -265,6 +273,7 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 
 // scrub verifies one whole segment, at a rate that covers every segment once a month.
 func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
+	// Go through the segments in digest order: take the one after lastScrubbed, or wrap around to the lowest.
 	var next, lowest *archive.Digest
 	for _, runs := range s.runs {
 		for _, r := range runs {

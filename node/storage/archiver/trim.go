@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// trimResult is a trimmed segment that this node wrote as leader, with the stretches that became gaps.
+// trimResult is a segment that this node, as leader, rewrote without one child's records. stretches lists the ranges of
+// records that were replaced with gap markers.
 type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
@@ -106,7 +107,8 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 	return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
 }
 
-// addGap adds an entry to the stretches that become gaps.
+// addGap adds an entry to the stretches that become gaps. It extends the last stretch of the entry's stream if the
+// entry directly follows it.
 func (r *trimResult) addGap(e *journal.Entry) {
 	link := e.Link()
 	for i := len(r.stretches) - 1; i >= 0; i-- {
@@ -135,6 +137,7 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	return errors.Join(errs...)
 }
 
+// replaceTrimmedRun takes the next step of a run's pending trim. r.Next is the trimmed segment.
 func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 	result, known := m.trims[runRef(r)]
 	switch {
