@@ -28,15 +28,15 @@ type finding struct {
 // comparison holds the recorded and the current entry of one file.
 type comparison struct {
 	finding
-	v        *Inventory
-	was, now entry
-	known    bool
-	budget   *int64 // bytes that may still be read
+	inventory *Inventory
+	was, now  entry
+	known     bool
+	budget    *int64 // bytes that may still be read
 }
 
 // checkFile compares a file with its entry, and updates the entry. The caller must hold mu.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
-	c := comparison{finding: finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace}, v: in, budget: budget}
+	c := comparison{finding: finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace}, inventory: in, budget: budget}
 	c.was, c.known = in.rec.Files[name]
 	info, err := os.Stat(in.path(name))
 	switch {
@@ -83,7 +83,7 @@ func (in *Inventory) markDirty(k *Kind) {
 func (c *comparison) checkMissing() finding {
 	k := c.kind
 	p := c.period
-	v := c.v
+	in := c.inventory
 	if !c.known || c.was.Bad == Deleted && p == running {
 		return c.finding
 	}
@@ -94,22 +94,22 @@ func (c *comparison) checkMissing() finding {
 	case k.Form == Appended:
 		lost = p != foreign && c.was.Size > 0
 	case k.Queue && !lost: // in a queue, older files would have been removed first
-		for name := range v.rec.Files {
+		for name := range in.rec.Files {
 			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) &&
-				v.exists(name)
+				in.exists(name)
 			if lost {
 				break
 			}
 		}
 	}
-	delete(v.rec.Files, c.name)
+	delete(in.rec.Files, c.name)
 	if lost {
 		c.problem = Deleted
 		if p == running && k.InUse && k.Permanent {
-			v.rec.Files[c.name] = entry{Bad: Deleted}
+			in.rec.Files[c.name] = entry{Bad: Deleted}
 		}
 	}
-	v.markDirty(k)
+	in.markDirty(k)
 	return c.finding
 }
 
@@ -141,7 +141,7 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 	if !c.was.Summed || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
 		return false
 	}
-	got, err := checksumFile(ctx, c.v.path(c.name), c.was, false)
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false)
 	return err == nil && got.Sum != c.was.Sum
 }
 
@@ -151,7 +151,7 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 	case c.known && c.period == stopped && !k.WrittenUnlocked && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()
 	case k.Valid != nil && (!c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign):
-		if b, err := os.ReadFile(c.v.path(c.name)); err == nil && !k.Valid(b) {
+		if b, err := os.ReadFile(c.inventory.path(c.name)); err == nil && !k.Valid(b) {
 			c.markDamaged()
 		}
 	}
@@ -161,7 +161,7 @@ func (c *comparison) checkAppended(ctx context.Context) {
 	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
 	} else if !c.now.Summed && c.spendBudget() {
-		c.now, _ = checksumFile(ctx, c.v.path(c.name), c.now, false) // on error the entry has no checksum
+		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false) // on error the entry has no checksum
 	}
 }
 
@@ -188,10 +188,10 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		}
 		*c.budget = 0
 	}
-	c.v.mu.Unlock() // the spool must not wait for this read
-	got, err := checksumFile(ctx, c.v.path(c.name), c.now, true)
-	c.v.mu.Lock()
-	if info, statErr := os.Stat(c.v.path(c.name)); err != nil || statErr != nil ||
+	c.inventory.mu.Unlock() // the spool must not wait for this read
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true)
+	c.inventory.mu.Lock()
+	if info, statErr := os.Stat(c.inventory.path(c.name)); err != nil || statErr != nil ||
 		!entryOf(info).sameSizeAndTime(c.now) {
 		return
 	}
@@ -214,12 +214,12 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	if !c.known || c.period != stopped {
 		return
 	}
-	unsure := !c.now.sameSizeAndTime(c.was) && (!c.was.Summed || c.now.Size > *c.budget)
-	damaged := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
-	if !damaged && !unsure {
+	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.Summed || c.now.Size > *c.budget)
+	differs := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
+	if !differs && !unverified {
 		return
 	}
-	found, err := boltfile.Check(c.v.path(c.name), boltfile.Options{})
+	found, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
@@ -231,7 +231,7 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 		c.keepInPlace = c.kind.MoveAside == nil
 	case found.Sum != c.was.Pages:
 		c.markDamaged()
-	case damaged:
+	case differs:
 		c.markDamaged()
 		c.keepInPlace, c.intact = true, true
 	}
@@ -269,7 +269,7 @@ func (in *Inventory) checksumAll() {
 
 // checksumFile returns e with the checksum of the file's first e.Size bytes. If zeros is set, it also counts runs of
 // zero bytes.
-func checksumFile(ctx context.Context, path string, e entry, zeros bool) (entry, error) {
+func checksumFile(ctx context.Context, path string, e entry, countZeros bool) (entry, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return e, err
@@ -281,13 +281,13 @@ func checksumFile(ctx context.Context, path string, e entry, zeros bool) (entry,
 	out.Summed = true
 	out.Sum = 0
 	out.Zeros = 0
-	for budget := e.Size; budget > 0; budget -= int64(len(buf)) {
-		buf = buf[:min(budget, int64(len(buf)))]
+	for remaining := e.Size; remaining > 0; remaining -= int64(len(buf)) {
+		buf = buf[:min(remaining, int64(len(buf)))]
 		if _, err := io.ReadFull(f, buf); err != nil || ctx.Err() != nil {
 			return e, errors.Join(err, ctx.Err())
 		}
 		out.Sum = crc32.Update(out.Sum, crc32.IEEETable, buf)
-		if zeros {
+		if countZeros {
 			out.Zeros += bytes.Count(buf, zeroRun)
 		}
 	}

@@ -64,8 +64,8 @@ type Inventory struct {
 	mu              sync.Mutex
 	rec             *record
 	urgent, pending bool // the record has unsaved changes; only pending is set if they are all in Bulk files
-	unsaved         bool
-	saved           time.Time
+	saveFailed      bool
+	savedAt         time.Time
 }
 
 // Lock locks the directory and changes nothing else.
@@ -93,7 +93,7 @@ func (in *Inventory) Inspect() error {
 	if err := in.load(); err != nil {
 		return err
 	}
-	in.importNotes()
+	in.importEarlyLosses()
 	var found []finding
 	var errs []error
 	budget := int64(startReadBytes)
@@ -154,14 +154,14 @@ func (in *Inventory) load() error {
 }
 
 // fileNames lists the recorded and the existing files, sorted and without duplicates.
-func (in *Inventory) fileNames(bulk bool) []string {
-	names := in.listFiles(bulk)
+func (in *Inventory) fileNames(includeBulk bool) []string {
+	names := in.listFiles(includeBulk)
 	for name, e := range in.rec.Files {
-		if e.Bulk && !bulk {
+		if e.Bulk && !includeBulk {
 			continue
 		}
 		name = strings.TrimPrefix(name, SpareDir+"/")
-		if k := in.kindOf(name); k != nil && (bulk || !k.Bulk) {
+		if k := in.kindOf(name); k != nil && (includeBulk || !k.Bulk) {
 			names = append(names, name)
 		}
 	}
@@ -209,8 +209,8 @@ func (in *Inventory) Begin() {
 	if in.rec.Number == 0 {
 		in.save()
 	}
-	in.lookLocked(context.Background(), false, startReadBytes)
-	in.saved = time.Now()
+	in.scanLocked(context.Background(), false, startReadBytes)
+	in.savedAt = time.Now()
 	in.save()
 }
 
@@ -219,16 +219,16 @@ func (in *Inventory) Begin() {
 func (in *Inventory) Scan(ctx context.Context, bulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.lookLocked(ctx, bulk, scanReadBytes)
+	in.scanLocked(ctx, bulk, scanReadBytes)
 	in.expireLosses()
-	if in.urgent || in.pending && (len(in.rec.Files) < smallRecordFiles || time.Since(in.saved) >= bulkSaveInterval) {
-		in.saved = time.Now()
+	if in.urgent || in.pending && (len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval) {
+		in.savedAt = time.Now()
 		in.save()
 	}
 }
 
-func (in *Inventory) lookLocked(ctx context.Context, bulk bool, budget int64) {
-	for _, name := range in.fileNames(bulk) {
+func (in *Inventory) scanLocked(ctx context.Context, includeBulk bool, budget int64) {
+	for _, name := range in.fileNames(includeBulk) {
 		if ctx.Err() != nil {
 			return
 		}
@@ -238,7 +238,7 @@ func (in *Inventory) lookLocked(ctx context.Context, bulk bool, budget int64) {
 		} else if f := in.checkFile(ctx, name, k, running, &budget); f.problem != "" {
 			err = in.handleDamage(f)
 		}
-		if err != nil && !in.unsaved {
+		if err != nil && !in.saveFailed {
 			in.cfg.Logger.Debug("a file of the data directory could not be checked or repaired", "file", name,
 				"error", err)
 		}
@@ -256,13 +256,13 @@ func (in *Inventory) Close() error {
 		if in.rec.Number == 0 {
 			in.save()
 		}
-		in.lookLocked(context.Background(), true, stopReadBytes)
+		in.scanLocked(context.Background(), true, stopReadBytes)
 		in.checksumAll()
 		in.rec.Token = tokenPrefix + rand.Text()
 		if in.save() {
 			token = in.rec.Token
 		}
-	} else if in.since == stopped && !in.unsaved {
+	} else if in.since == stopped && !in.saveFailed {
 		token = in.rec.Token
 	}
 	if err := in.unlock(); err != nil || token == "" {

@@ -56,14 +56,14 @@ func recordFiles() [2]string { return [2]string{RecordFile, SpareDir + "/" + Rec
 
 // readRecord returns the newer of the record's two copies, or nil if neither can be read, and the problem of each copy.
 func readRecord(dir string) (newest *record, problems [2]string) {
-	var first []byte
+	var newestBytes []byte
 	for i, name := range recordFiles() {
 		b, err := os.ReadFile(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			problems[i] = Deleted
 			continue
 		}
-		if newest != nil && bytes.Equal(b, first) {
+		if newest != nil && bytes.Equal(b, newestBytes) {
 			break
 		}
 		r := &record{}
@@ -71,7 +71,7 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 			json.Unmarshal(text, r) != nil || r.Files == nil {
 			problems[i] = Unreadable
 		} else if newest == nil || r.Number > newest.Number {
-			newest, first = r, b
+			newest, newestBytes = r, b
 		}
 	}
 	return newest, problems
@@ -93,10 +93,10 @@ func (in *Inventory) save() bool {
 			written++
 		}
 	}
-	if err != nil && !in.unsaved {
+	if err != nil && !in.saveFailed {
 		in.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
 	}
-	in.unsaved = err != nil
+	in.saveFailed = err != nil
 	in.urgent = err != nil
 	in.pending = err != nil
 	if err == nil && !in.rec.Twice {

@@ -83,24 +83,24 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 		return nil // the file's owner reports why it cannot be read
 	}
 	_, known := in.rec.Files[name]
-	was, copied := in.rec.Files[spareName]
-	differs := copied && crc32.ChecksumIEEE(spare) != was.Sum
-	good := spareErr == nil && k.isValid(spare) && (!differs || p != stopped && !k.isDamaged(spare, own))
-	if !good && (copied || spareErr == nil) {
+	spareEntry, spareKnown := in.rec.Files[spareName]
+	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Sum
+	spareGood := spareErr == nil && k.isValid(spare) && (!spareChanged || p != stopped && !k.isDamaged(spare, own))
+	if !spareGood && (spareKnown || spareErr == nil) {
 		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Refilled: time.Now()}
 		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // on error it is overwritten instead
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
-	if !good {
+	if !spareGood {
 		spare = nil
 	}
 	switch {
 	case ownErr == nil && !k.isDamaged(own, spare):
-		return in.updateSpare(name, k, own, !good || !bytes.Equal(own, spare))
+		return in.updateSpare(name, k, own, !spareGood || !bytes.Equal(own, spare))
 	case k.UserEdited:
 		return nil
-	case ownErr != nil && (!known && !good || !k.Permanent && p != stopped):
+	case ownErr != nil && (!known && !spareGood || !k.Permanent && p != stopped):
 		if known {
 			in.markDirty(k)
 		}
@@ -186,8 +186,8 @@ func (in *Inventory) Revert() (done bool) {
 	return in.restoreFromSpare(names[0], in.kindOf(names[0]), Changed, content) == nil
 }
 
-// notesFile holds the losses that were found before the directory was locked.
-const notesFile = asideDir + "/.notes"
+// earlyLossesFile holds the losses that were found before the directory was locked.
+const earlyLossesFile = asideDir + "/.notes"
 
 // Restore replaces a damaged UserEdited file with its spare copy. It is for use before the directory can be locked.
 func Restore(dir string, k Kind, name string) error {
@@ -208,13 +208,13 @@ func Restore(dir string, k Kind, name string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(durable.WriteFile(path, spare, 0o600), appendNote(dir, loss))
+	return errors.Join(durable.WriteFile(path, spare, 0o600), appendEarlyLoss(dir, loss))
 }
 
 // Discard moves a file aside before the directory can be locked. The next Inspect reports the loss.
 func Discard(dir, kind, name, problem string) error {
 	aside, err := putAside(dir, name, false)
-	return errors.Join(err, appendNote(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
+	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
 }
 
 // Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem, or ""
@@ -243,28 +243,28 @@ func Verify(dir, name string) string {
 	return ""
 }
 
-func readNotes(dir string) (list []Loss) {
-	if b, err := os.ReadFile(filepath.Join(dir, notesFile)); err != nil || json.Unmarshal(b, &list) != nil {
+func readEarlyLosses(dir string) (list []Loss) {
+	if b, err := os.ReadFile(filepath.Join(dir, earlyLossesFile)); err != nil || json.Unmarshal(b, &list) != nil {
 		return nil
 	}
 	return list
 }
 
-func appendNote(dir string, l Loss) error {
-	b, err := json.Marshal(append(readNotes(dir), l))
+func appendEarlyLoss(dir string, l Loss) error {
+	b, err := json.Marshal(append(readEarlyLosses(dir), l))
 	if err := errors.Join(err, durable.EnsureDir(filepath.Join(dir, asideDir), 0o700)); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(dir, notesFile), b, 0o600)
+	return durable.WriteFile(filepath.Join(dir, earlyLossesFile), b, 0o600)
 }
 
-func (in *Inventory) importNotes() {
-	list := readNotes(in.cfg.Dir)
+func (in *Inventory) importEarlyLosses() {
+	list := readEarlyLosses(in.cfg.Dir)
 	for _, l := range list {
 		delete(in.rec.Files, l.File)
 		in.recordLoss(l)
 	}
 	if len(list) > 0 && in.save() {
-		_ = durable.Remove(in.path(notesFile)) // on error the losses are reported again
+		_ = durable.Remove(in.path(earlyLossesFile)) // on error the losses are reported again
 	}
 }
