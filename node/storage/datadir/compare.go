@@ -34,7 +34,9 @@ type comparison struct {
 	budget    *int64 // bytes that may still be read
 }
 
-// checkFile compares a file with its entry, and updates the entry. The caller must hold mu.
+// checkFile compares a file with its inventory entry, and updates the entry. p says what has happened since the entry
+// was recorded: a clean shutdown (stopped), a crash (crashed), another program (foreign), or only the node's own work
+// (running). The caller must hold mu.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
 	c := comparison{finding: finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace}, inventory: in, budget: budget}
 	c.was, c.known = in.rec.Files[name]
@@ -51,6 +53,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 		c.now = c.was
 	}
 	switch {
+	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
+	// Until then the file is not checked.
 	case c.now.Bad != "" && p != running:
 		c.problem, c.now.Bad = c.now.Bad, ""
 	case c.now.Bad != "":
@@ -68,18 +72,22 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	}
 	c.now.Bulk, c.was.Bulk = k.Bulk, k.Bulk
 	in.rec.Files[name] = c.now
-	// changes to other forms prove nothing after a crash
+	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
+	// proves nothing after a crash.
 	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) {
 		in.markDirty(k)
 	}
 	return c.finding
 }
 
+// markDirty notes that the record needs saving. Saving may be delayed for changes to Bulk files.
 func (in *Inventory) markDirty(k *Kind) {
 	in.pending = true
 	in.urgent = in.urgent || !k.Bulk
 }
 
+// checkMissing handles a file that does not exist. It reports a loss unless normal operation could have removed the
+// file.
 func (c *comparison) checkMissing() finding {
 	k := c.kind
 	p := c.period
@@ -93,7 +101,7 @@ func (c *comparison) checkMissing() finding {
 		lost = p != foreign && !k.Expired(c.name)
 	case k.Form == Appended:
 		lost = p != foreign && c.was.Size > 0
-	case k.Queue && !lost: // in a queue, older files would have been removed first
+	case k.Queue && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
 			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) &&
 				in.exists(name)
@@ -105,6 +113,7 @@ func (c *comparison) checkMissing() finding {
 	delete(in.rec.Files, c.name)
 	if lost {
 		c.problem = Deleted
+		// Keep an entry, so that the next start sees the deletion too.
 		if p == running && k.InUse && k.Permanent {
 			in.rec.Files[c.name] = entry{Bad: Deleted}
 		}
@@ -135,8 +144,9 @@ func (c *comparison) spendBudget() bool {
 	return true
 }
 
-// checksumDiffers reports whether the previously checksummed part of the file has changed. It reads the file only if
-// there is a reason to and the budget allows.
+// checksumDiffers reports whether the previously checksummed part of the file has changed. It returns false without
+// reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
+// budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
 	if !c.was.Summed || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
 		return false
@@ -145,6 +155,8 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 	return err == nil && got.Sum != c.was.Sum
 }
 
+// checkRewritten checks a file that may change in any way while the node runs. After a clean shutdown it must be
+// unchanged. Otherwise only the Kind's Valid function can detect damage.
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
 	switch {
@@ -157,6 +169,7 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 	}
 }
 
+// checkAppended checks a file that only grows: it must not shrink, and its checksummed prefix must not change.
 func (c *comparison) checkAppended(ctx context.Context) {
 	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
@@ -165,6 +178,8 @@ func (c *comparison) checkAppended(ctx context.Context) {
 	}
 }
 
+// checkImmutable checks a file whose content never changes. It compares the size, and reads the file if it was modified
+// and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
 func (c *comparison) checkImmutable(ctx context.Context) {
 	if c.known && (c.now.Size < c.was.Size || c.now.Size > c.was.Size && c.period == stopped) {
 		c.markDamaged()
@@ -176,10 +191,11 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if !due && (!modified || !hasSum) {
 		return
 	}
-	// In the background one file may exceed the budget, or a large file would never be read.
+	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
+	// would never be read.
 	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
 		if !background {
-			if hasSum && c.period == stopped { // it is read later
+			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
 				c.now.Summed = true
 				c.now.Sum = c.was.Sum
 				c.now.Zeros = c.was.Zeros
@@ -191,6 +207,7 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	c.inventory.mu.Unlock() // the spool must not wait for this read
 	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true)
 	c.inventory.mu.Lock()
+	// Discard the result if the file changed during the read.
 	if info, statErr := os.Stat(c.inventory.path(c.name)); err != nil || statErr != nil ||
 		!entryOf(info).sameSizeAndTime(c.now) {
 		return
@@ -225,12 +242,13 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 		c.markDamaged()
 		c.keepInPlace = c.kind.Parsed
 	case err != nil || !c.was.Summed || found.Tx > c.was.Tx:
-		// not damage, for example another program wrote it through bbolt
+		// Not damage: for example, another program committed a transaction through bbolt.
 	case found.Tx < c.was.Tx: // only the last write is lost
 		c.markDamaged()
 		c.keepInPlace = c.kind.MoveAside == nil
 	case found.Sum != c.was.Pages:
 		c.markDamaged()
+	// The file differs, but only outside the pages in use.
 	case differs:
 		c.markDamaged()
 		c.keepInPlace, c.intact = true, true
@@ -244,6 +262,8 @@ func (in *Inventory) checksumAll() {
 	for _, bulk := range []bool{false, true} {
 		for _, name := range names {
 			e, k := in.rec.Files[name], in.kindOf(name)
+			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
+			// checksum yet.
 			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" ||
 				e.Summed && bulk {
 				continue

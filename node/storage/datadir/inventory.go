@@ -32,7 +32,9 @@ const (
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// period describes the directory's history since the record was written. See the package comment.
+// period describes what has happened to the directory since the record (the saved inventory) was written, and so how
+// strictly files are compared. It is foreign if another program ran here or nothing is known, crashed if this release
+// was killed, stopped after a clean shutdown, and running while the node runs.
 type period int
 
 const (
@@ -58,8 +60,9 @@ type Inventory struct {
 	unlock      func() error
 	lockContent string // content of the lock file before it was locked
 	since       period
-	trusted     bool
-	losses      atomic.Pointer[[]Loss]
+	// trusted is set by Trust.
+	trusted bool
+	losses  atomic.Pointer[[]Loss]
 
 	mu              sync.Mutex
 	rec             *record
@@ -108,6 +111,7 @@ func (in *Inventory) Inspect() error {
 		errs = append(errs, in.handleDamage(f))
 	}
 	in.publishLosses()
+	// Number is 0 if no record was ever saved. In that case, create one only to keep losses.
 	if in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
@@ -125,6 +129,7 @@ func (in *Inventory) load() error {
 	if rec != nil {
 		in.rec = rec
 		switch {
+		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID.
 		case rec.Token != "" && rec.Token == in.lockContent:
 			in.since = stopped
 		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
@@ -143,8 +148,10 @@ func (in *Inventory) load() error {
 		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	for i, name := range recordFiles() {
 		switch {
+		// A missing copy of the record is no loss if it may never have been written.
 		case problems[i] == "" || problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.Twice):
 		case rec != nil:
+			// The other copy survived, so the loss counts as repaired.
 			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Refilled: time.Now()})
 		default:
 			in.recordLoss(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
@@ -227,6 +234,8 @@ func (in *Inventory) Scan(ctx context.Context, bulk bool) {
 	}
 }
 
+// scanLocked checks the files of the running node and handles any damage, reading about budget bytes for checksums. The
+// caller must hold mu.
 func (in *Inventory) scanLocked(ctx context.Context, includeBulk bool, budget int64) {
 	for _, name := range in.fileNames(includeBulk) {
 		if ctx.Err() != nil {
@@ -245,6 +254,7 @@ func (in *Inventory) scanLocked(ctx context.Context, includeBulk bool, budget in
 	}
 }
 
+// tokenPrefix begins the token that a clean shutdown writes to both the record and the lock file.
 const tokenPrefix = "stopped "
 
 // Close records the files and releases the lock. All other users must have closed their files.

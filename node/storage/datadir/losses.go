@@ -14,7 +14,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// Problems that a file can have. Cut means truncated.
+// Problems that a file can have.
 const (
 	Deleted    = "deleted"
 	Truncated  = "cut"
@@ -72,6 +72,8 @@ func (in *Inventory) recordLoss(l Loss) {
 		}
 	}
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, same)
+	// Beyond lossesMax, a loss is only counted in the last listed loss of its kind. That loss then counts as restored
+	// only if the new one is restored too.
 	count, last := 0, 0
 	for i, o := range in.rec.Losses {
 		if o.Kind == l.Kind {
@@ -92,6 +94,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	switch {
 	case f.intact:
 		l.Kind = KindIntact
+	// An open file cannot be moved. Mark its entry, so that the next start handles it.
 	case f.period == running && k.InUse:
 		l.Restart = true
 		e := in.rec.Files[f.name]

@@ -34,9 +34,10 @@ type record struct {
 
 // entry is the recorded state of one file.
 type entry struct {
-	Size    int64  `json:"size"`
-	Time    int64  `json:"time"`
-	Bulk    bool   `json:"-"` // cached from its Kind, which is slow to look up
+	Size int64 `json:"size"`
+	Time int64 `json:"time"`
+	Bulk bool  `json:"-"` // cached from its Kind, which is slow to look up
+	// Summed reports whether Sum holds the CRC-32 of the file's first Size bytes.
 	Summed  bool   `json:"summed,omitempty"`
 	Sum     uint32 `json:"sum,omitempty"`
 	Zeros   int    `json:"zeros,omitempty"`   // runs of zero bytes in an Immutable file
@@ -67,6 +68,7 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 			break
 		}
 		r := &record{}
+		// The first line is the CRC-32 of the JSON that follows.
 		if sum, text, _ := bytes.Cut(b, []byte("\n")); string(sum) != fmt.Sprintf("%08x", crc32.ChecksumIEEE(text)) ||
 			json.Unmarshal(text, r) != nil || r.Files == nil {
 			problems[i] = Unreadable
@@ -99,6 +101,7 @@ func (in *Inventory) save() bool {
 	in.saveFailed = err != nil
 	in.urgent = err != nil
 	in.pending = err != nil
+	// Both copies now exist. Schedule another save to record that, so that a missing copy then counts as a loss.
 	if err == nil && !in.rec.Twice {
 		in.rec.Twice, in.urgent = true, true
 	}

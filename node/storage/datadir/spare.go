@@ -45,6 +45,8 @@ func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if k.Parsed || !isTruncatedOrZeroed(b, earlier) {
 		return false
 	}
+	// b is a truncated or zeroed form of earlier. That is damage, unless people edit the file and it was cut at a line
+	// boundary.
 	return !k.UserEdited || !bytes.HasPrefix(earlier, b) ||
 		!bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
 }
@@ -85,6 +87,8 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	_, known := in.rec.Files[name]
 	spareEntry, spareKnown := in.rec.Files[spareName]
 	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Sum
+	// A spare copy that differs from its recorded checksum is still good if the node may have rewritten it since (there
+	// was no clean shutdown) and it does not look damaged.
 	spareGood := spareErr == nil && k.isValid(spare) && (!spareChanged || p != stopped && !k.isDamaged(spare, own))
 	if !spareGood && (spareKnown || spareErr == nil) {
 		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Refilled: time.Now()}
@@ -98,8 +102,10 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	switch {
 	case ownErr == nil && !k.isDamaged(own, spare):
 		return in.updateSpare(name, k, own, !spareGood || !bytes.Equal(own, spare))
+	// Only Restore replaces a file that people edit.
 	case k.UserEdited:
 		return nil
+	// The file is missing, but either it never existed or the node may have removed it on purpose.
 	case ownErr != nil && (!known && !spareGood || !k.Permanent && p != stopped):
 		if known {
 			in.markDirty(k)
