@@ -129,9 +129,9 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 		case w.Sealed == nil:
 			added[w.Collection]--
 		case w.From == 0:
-			t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
+			counts, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 			added[w.Collection]++
-			if int(t.Docs)+added[w.Collection] > int(w.MaxDocs) {
+			if int(counts.Docs)+added[w.Collection] > int(w.MaxDocs) {
 				return &ledger.Refusal{
 					Code: codeFull,
 					Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection),
@@ -144,27 +144,27 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 
 func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	key := []byte(w.Collection + keyDoc + w.ID)
-	t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
-	t.Changes++
+	counts, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
+	counts.Changes++
 	if old, _ := decode[docMeta](b.Get(key)); old.Version != 0 {
-		t.Docs--
+		counts.Docs--
 		err = b.Delete(numberedKey(w.Collection+keyPut, old.Change))
 	}
 	if w.Sealed != nil {
-		t.Docs++
-		err = errors.Join(err, b.Put(key, append(encode(docMeta{t.Changes, at, w.From + 1}), w.Sealed...)),
-			b.Put(numberedKey(w.Collection+keyPut, t.Changes), []byte(w.ID)))
+		counts.Docs++
+		err = errors.Join(err, b.Put(key, append(encode(docMeta{counts.Changes, at, w.From + 1}), w.Sealed...)),
+			b.Put(numberedKey(w.Collection+keyPut, counts.Changes), []byte(w.ID)))
 	} else {
-		t.Removed++
-		err = errors.Join(err, b.Delete(key), b.Put(numberedKey(w.Collection+keyRemoved, t.Changes), []byte(w.ID)))
+		counts.Removed++
+		err = errors.Join(err, b.Delete(key), b.Put(numberedKey(w.Collection+keyRemoved, counts.Changes), []byte(w.ID)))
 	}
-	if t.Removed > removedMax {
-		oldest, _ := b.Cursor().Seek(numberedKey(w.Collection+keyRemoved, t.Floor+1))
-		t.Removed = removedMax
-		t.Floor = binary.BigEndian.Uint64(oldest[len(oldest)-8:])
+	if counts.Removed > removedMax {
+		oldest, _ := b.Cursor().Seek(numberedKey(w.Collection+keyRemoved, counts.Floor+1))
+		counts.Removed = removedMax
+		counts.Floor = binary.BigEndian.Uint64(oldest[len(oldest)-8:])
 		err = errors.Join(err, b.Delete(bytes.Clone(oldest)))
 	}
-	return errors.Join(err, b.Put([]byte(w.Collection+keyCounters), encode(t)))
+	return errors.Join(err, b.Put([]byte(w.Collection+keyCounters), encode(counts)))
 }
 
 // Describe returns the object and the action of a command, for the audit trail.

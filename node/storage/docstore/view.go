@@ -24,9 +24,9 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	type stored struct{ id, value []byte }
 	var found []stored
 	err = co.store.Ledger.View(func(b *bbolt.Bucket) error {
-		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
-		diff.Change = t.Changes
-		diff.Full = change < t.Floor || change > t.Changes
+		counts, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
+		diff.Change = counts.Changes
+		diff.Full = change < counts.Floor || change > counts.Changes
 		if diff.Full {
 			change = 0
 		}
@@ -60,13 +60,13 @@ func idsAfter(b *bbolt.Bucket, prefix string, change uint64) iter.Seq[[]byte] {
 }
 
 func (co *Collection[T]) decrypt(id string, value []byte) (doc T, err error) {
-	s, sealed := decode[docMeta](value)
+	meta, sealed := decode[docMeta](value)
 	plain, err := co.store.Sealer.Open(nil, sealed, sealContext(co.name, id))
 	if err == nil {
 		err = json.Unmarshal(plain, &doc)
 	}
 	if err == nil {
-		*doc.Heading() = Head{ID: id, Version: s.Version, Changed: time.Unix(0, s.At).UTC()}
+		*doc.Heading() = Head{ID: id, Version: meta.Version, Changed: time.Unix(0, meta.At).UTC()}
 	}
 	return doc, err
 }
@@ -97,8 +97,8 @@ func (co *Collection[T]) Read() (map[string]T, uint64, error) {
 // Len returns the number of documents without decrypting any. It returns 0 while the ledger cannot be read.
 func (co *Collection[T]) Len() (n uint64) {
 	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // reading the documents reports the error
-		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
-		n = t.Docs
+		counts, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
+		n = counts.Docs
 		return nil
 	})
 	return n
