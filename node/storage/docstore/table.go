@@ -54,8 +54,8 @@ type write struct {
 	Sealed  []byte `json:"sealed,omitempty"`
 }
 
-// counters holds the counts of a collection. Cards is the number of documents. Removals up to change number Floor have
-// been forgotten.
+// counters holds the counts of a collection: the number of its latest change, its documents, and the removals that it
+// remembers. Removals up to change number Floor have been forgotten.
 type counters struct{ Changes, Docs, Removed, Floor uint64 }
 
 // docMeta is the unencrypted metadata of a document.
@@ -110,6 +110,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, nil
 }
 
+// validateWrites checks sizes, versions and collection limits before anything is written, so that a command applies
+// completely or not at all.
 func validateWrites(b *bbolt.Bucket, writes []write) error {
 	seen := map[string]bool{}
 	added := map[string]int{}
@@ -158,6 +160,7 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 		counts.Removed++
 		err = errors.Join(err, b.Delete(key), b.Put(numberedKey(w.Collection+keyRemoved, counts.Changes), []byte(w.ID)))
 	}
+	// Forget the oldest removal. Its change number is the last 8 bytes of its key.
 	if counts.Removed > removedMax {
 		oldest, _ := b.Cursor().Seek(numberedKey(w.Collection+keyRemoved, counts.Floor+1))
 		counts.Removed = removedMax

@@ -26,6 +26,7 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	err = co.store.Ledger.View(func(b *bbolt.Bucket) error {
 		counts, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
 		diff.Change = counts.Changes
+		// Return everything if removals since change have been forgotten, or if change is ahead of the collection.
 		diff.Full = change < counts.Floor || change > counts.Changes
 		if diff.Full {
 			change = 0
