@@ -20,24 +20,24 @@ type Progress struct {
 
 // Progress returns the progress of a copy. Copy 0 is Config.Engine, and copy 1 is Config.Mirror.
 func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
-	l := p.primary[c]
+	f := p.primary[c]
 	if copyIndex > 0 {
-		l = l.peer
+		f = f.peer
 	}
-	progress := Progress{Settled: l.reader.SettledAt(), Delivered: l.delivered.Load()}
-	if l.peer != nil {
+	progress := Progress{Settled: f.reader.SettledAt(), Delivered: f.delivered.Load()}
+	if f.peer != nil {
 		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
-		goal := min(l.catchUpTo.Load(), l.peer.delivered.Load())
-		progress.Behind = progress.Delivered < max(goal, l.peer.reader.SettledAt().Before[c])
+		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
+		progress.Behind = progress.Delivered < max(goal, f.peer.reader.SettledAt().Before[c])
 	}
 	return progress
 }
 
 // Offer inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
 func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
-	l := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
-	l.Engine = engine
-	_, err := l.offer(ctx, b)
+	f := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
+	f.Engine = engine
+	_, err := f.offer(ctx, b)
 	return err
 }
 
@@ -78,12 +78,12 @@ func (f *feeder) mustSkip() bool {
 	if f.peer == nil {
 		return false
 	}
-	other := f.peer.reader.SettledAt()
+	peerSettled := f.peer.reader.SettledAt()
 	delivered := f.delivered.Load()
-	if other.Before[f.class] >= delivered && f.reader.SettledAt().Missed > other.Missed {
+	if peerSettled.Before[f.class] >= delivered && f.reader.SettledAt().Missed > peerSettled.Missed {
 		return true // the other copy has events that the journal could not deliver to this one
 	}
-	if other.Before[f.class] <= delivered {
+	if peerSettled.Before[f.class] <= delivered {
 		return false
 	}
 	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {

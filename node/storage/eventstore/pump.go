@@ -94,31 +94,31 @@ func New(cfg Config) (*Pump, error) {
 		second.copyIndex = 1
 	}
 	// A new copy adopts the other's counts before they can be read.
-	for _, l := range p.all {
-		if !l.mustSkip() {
+	for _, f := range p.all {
+		if !f.mustSkip() {
 			continue
 		}
-		if err := l.skip(); err != nil {
+		if err := f.skip(); err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
 	}
 	return p, nil
 }
 
-func (p *Pump) addFeeder(engine Engine, c event.Class, reader string) (*feeder, error) {
-	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: reader, Class: &c, Pins: true})
+func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
+	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, Pins: true})
 	if err != nil {
 		return nil, err
 	}
-	l := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.InFlightLimit()}
-	l.Engine = engine
+	f := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.InFlightLimit()}
+	f.Engine = engine
 	if p.cfg.Shared {
-		l.uncertainBefore = max(l.uncertainBefore, p.cfg.Journal.Next())
+		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
-	l.delivered.Store(r.SettledAt().Before[c])
-	l.catchUpTo.Store(noGoalYet)
-	p.all = append(p.all, l)
-	return l, nil
+	f.delivered.Store(r.SettledAt().Before[c])
+	f.catchUpTo.Store(noGoalYet)
+	p.all = append(p.all, f)
+	return f, nil
 }
 
 // classNames returns the names of the classes as shown to operators.
@@ -131,8 +131,8 @@ func (p *Pump) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, l := range p.all {
-		all.Go(func() { l.run(ctx) })
+	for _, f := range p.all {
+		all.Go(func() { f.run(ctx) })
 	}
 	all.Wait()
 	return nil
@@ -141,8 +141,8 @@ func (p *Pump) Run(ctx context.Context) error {
 // Close persists the delivery positions.
 func (p *Pump) Close() error {
 	var err error
-	for _, l := range p.all {
-		err = errors.Join(err, l.reader.Close())
+	for _, f := range p.all {
+		err = errors.Join(err, f.reader.Close())
 	}
 	return err
 }
@@ -262,11 +262,11 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 	if n := len(f.unsettled); n == 0 || now.Sub(f.unsettled[n-1].began) >= groupInterval {
 		f.unsettled = append(f.unsettled, batchGroup{began: now})
 	}
-	s := &f.unsettled[len(f.unsettled)-1]
-	s.last = now
-	s.end = at
-	s.stored = s.stored + stored
-	s.refused = s.refused + refused
+	group := &f.unsettled[len(f.unsettled)-1]
+	group.last = now
+	group.end = at
+	group.stored = group.stored + stored
+	group.refused = group.refused + refused
 }
 
 // settle releases the batches that the engine has held for long enough. It checks the generation after reading the
@@ -274,8 +274,8 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 func (f *feeder) settle() error {
 	now := time.Now()
 	for len(f.unsettled) > 0 && now.Sub(f.unsettled[0].last) >= f.Hold && f.Engine.Generation(f.class) == f.generation {
-		s := f.unsettled[0]
-		if err := f.reader.Settle(s.end, s.stored, s.refused); err != nil {
+		group := f.unsettled[0]
+		if err := f.reader.Settle(group.end, group.stored, group.refused); err != nil {
 			return err
 		}
 		f.unsettled = f.unsettled[1:]

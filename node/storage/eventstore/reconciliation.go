@@ -19,10 +19,10 @@ func (a Account) Balanced() bool { return a.Taken == a.Delivered+a.Waiting+a.Ref
 // Accounts returns the reconciliation of all classes. An event counts as kept once one copy has it.
 func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.primary))
-	for _, l := range p.primary {
-		a := Account{Class: l.name}
-		a.Taken, a.Reconciliation = l.mostAdvanced().reader.Reconcile()
-		a.Err = l.stallError()
+	for _, f := range p.primary {
+		a := Account{Class: f.name}
+		a.Taken, a.Reconciliation = f.mostAdvanced().reader.Reconcile()
+		a.Err = f.stallError()
 		list = append(list, a)
 	}
 	return list
