@@ -11,7 +11,8 @@ import (
 // errSkip aborts the delivery of a batch that the feeder is about to skip.
 var errSkip = errors.New("the copy is too far behind the other")
 
-// Progress is the delivery progress of one copy for one class.
+// Progress is the delivery progress of one copy for one class of events. A copy is one of the up to two storage engines
+// that each receive every event.
 type Progress struct {
 	Settled   wal.Position // everything before it is on the copy's disks
 	Delivered uint64       // events of the class that it has accepted; some may be only in its memory
@@ -86,10 +87,12 @@ func (f *feeder) mustSkip() bool {
 	if peerSettled.Before[f.class] <= delivered {
 		return false
 	}
+	// Nothing was ever sent to this copy, or the journal has dropped its backlog.
 	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {
 		return true
 	}
 	journal := f.Journal.Stats()
+	// Also skip if the journal is failing, or if undelivered events take up more than half of it.
 	return journal.Err != nil || 2*journal.PinnedBytes > journal.BytesMax
 }
 

@@ -147,7 +147,8 @@ func (p *Pump) Close() error {
 	return err
 }
 
-// feeder delivers the events of one class to one engine, a batch at a time.
+// feeder delivers the events of one class to one engine, a batch at a time. A batch is unsettled from when the engine
+// accepts it until the engine has run for Config.Hold, after which it counts as durable and the journal may release it.
 type feeder struct {
 	Config
 	class  event.Class
@@ -242,6 +243,7 @@ func (f *feeder) restart(generation uint64) {
 func (f *feeder) markUncertain(next uint64) {
 	f.uncertainBefore = max(f.uncertainBefore, next)
 	f.present = nil
+	// An empty range forces a new lookup.
 	f.lookedUp = [2]uint64{1, 0}
 }
 

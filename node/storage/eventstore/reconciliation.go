@@ -5,7 +5,7 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// Account reconciles the events of one class since the journal began: taken = kept + waiting + refused + missed.
+// Account reconciles the events of one class since the journal began: Taken = Delivered + Waiting + Refused + Missed.
 type Account struct {
 	Class string
 	Taken uint64 // written to the journal
@@ -16,7 +16,8 @@ type Account struct {
 // Balanced reports whether every event is accounted for.
 func (a Account) Balanced() bool { return a.Taken == a.Delivered+a.Waiting+a.Refused+a.Missed }
 
-// Accounts returns the reconciliation of all classes. An event counts as kept once one copy has it.
+// Accounts returns the reconciliation of all classes. With a mirrored store, an event counts as delivered once either
+// copy has it.
 func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.primary))
 	for _, f := range p.primary {
