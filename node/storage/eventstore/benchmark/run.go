@@ -62,11 +62,11 @@ const (
 )
 
 // Run runs the benchmark.
-func Run(ctx context.Context, b Config) (r *Result, err error) {
+func Run(ctx context.Context, cfg Config) (r *Result, err error) {
 	s, err := victorialogs.New(victorialogs.Config{
 		Node:    "000000/bench",
-		Dir:     b.Dir,
-		Command: b.Command,
+		Dir:     cfg.Dir,
+		Command: cfg.Command,
 		Logger:  slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
@@ -82,7 +82,7 @@ func Run(ctx context.Context, b Config) (r *Result, err error) {
 	if err := s.Ready(ctx); err != nil {
 		return nil, err
 	}
-	m := &measurement{Config: b, store: s, end: time.Now(), result: Result{Rows: b.Rows}}
+	m := &measurement{Config: cfg, store: s, end: time.Now(), result: Result{Rows: cfg.Rows}}
 	for _, step := range []func(context.Context) error{m.measureInserts, m.measureSize, m.measureQueries} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -126,13 +126,13 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 	if err := m.waitForMerges(ctx, spareClass); err != nil {
 		return err
 	}
-	used, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
+	viaClientCPU, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 	if err != nil {
 		return err
 	}
-	alone, err := m.store.Metric(ctx, spareClass, engineCPU)
-	r.EngineMicros = used * 1e6 / float64(m.Rows)
-	r.InsertRatio = (used + encoding.Seconds()) / alone
+	bareCPU, err := m.store.Metric(ctx, spareClass, engineCPU)
+	r.EngineMicros = viaClientCPU * 1e6 / float64(m.Rows)
+	r.InsertRatio = (viaClientCPU + encoding.Seconds()) / bareCPU
 	return err
 }
 
@@ -259,13 +259,13 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 
 func (m *measurement) searches() []search {
 	const traffic = event.ClassTraffic
-	rfc := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
+	formatTime := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
 	start, end := m.end.Add(-span), m.end
 	within := func(query string) victorialogs.Query {
 		return victorialogs.Query{Query: query, Start: start, End: end}
 	}
 	form := func(query string, more ...string) url.Values {
-		f := url.Values{"query": {query}, "start": {rfc(start)}, "end": {rfc(end)}}
+		f := url.Values{"query": {query}, "start": {formatTime(start)}, "end": {formatTime(end)}}
 		for i := 0; i < len(more); i += 2 {
 			f.Set(more[i], more[i+1])
 		}
