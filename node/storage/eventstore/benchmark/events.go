@@ -117,6 +117,7 @@ func (g *generator) http(at time.Time, client, server netip.Addr) {
 	g.e.Str(event.URLDomain, g.hostName())
 	word := "index"
 	if g.r.IntN(100_000) == 0 {
+		// The keyword search of the benchmark looks for this rare word.
 		word = "needle"
 	}
 	g.e.Str(event.URLPath, fmt.Sprintf("/%s/%d.html", word, g.r.IntN(5000)))

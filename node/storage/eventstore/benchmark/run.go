@@ -55,7 +55,7 @@ const (
 	minRounds    = 5
 	roundsMax    = 50 // for fast queries
 	repeatBudget = time.Second
-	spareClass   = event.ClassLog // its storage receives the prepared requests
+	spareClass   = event.ClassLog // the class whose otherwise unused storage serves as the bare engine for inserts
 
 	engineCPU       = "engine_cpu_seconds_total"
 	metricsCacheTTL = 1100 * time.Millisecond // the engine caches its other metrics for a second
@@ -164,6 +164,7 @@ func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 	if err := m.store.Flush(ctx, c); err != nil {
 		return err
 	}
+	// Wait for two consecutive samples without in-memory parts or active merges.
 	for quiet := 0; quiet < 2; {
 		if !task.Sleep(ctx, metricsCacheTTL) {
 			return context.Cause(ctx)
@@ -248,6 +249,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 		slices.Sort(ours[1:]) // the first round only warms the caches
 		m.result.Queries = append(m.result.Queries, Query{
 			q.name,
+			// Seconds is the median, CPU the mean, and Ratio compares the fastest rounds after the warm-up.
 			ours[len(ours)/2].Seconds(),
 			cpu / float64(len(ours)),
 			ours[1].Seconds() / slices.Min(bare[1:]).Seconds(),
