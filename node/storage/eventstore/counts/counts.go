@@ -114,11 +114,11 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	// An event with an old timestamp may expire a day after it was stored. A range older than that can therefore be
 	// short without any loss.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
-		today := to.At.UTC().Format(dayLayout)
+		current := to.At.UTC().Format(dayLayout)
 		if r.Hourly {
-			today = to.At.UTC().Format(hourLayout)
+			current = to.At.UTC().Format(hourLayout)
 		}
-		days[today] = Day{days[today].Acknowledged + want - found, days[today].Found}
+		days[current] = Day{days[current].Acknowledged + want - found, days[current].Found}
 	}
 	r.Mark, r.Days = to, days
 	for name, d := range r.Days {
