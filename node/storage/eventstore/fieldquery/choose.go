@@ -28,16 +28,16 @@ func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	if text, marked := strings.CutPrefix(source, marker); marked {
 		return Parse(text, now)
 	}
-	bare := quoted.ReplaceAllString(source, `""`)
+	withoutStrings := quoted.ReplaceAllString(source, `""`)
 	e, err := Parse(source, now)
 	switch {
 	case err == nil && e.hasComparison && !e.hasLogsQLWord:
 		return e, nil
-	case isLogsQL || logsQLSyntax.MatchString(bare):
+	case isLogsQL || logsQLSyntax.MatchString(withoutStrings):
 		return nil, nil
 	case err == nil && !e.hasLogsQLWord:
 		return e, nil
-	case err != nil && strings.ContainsAny(bare, "=<>~"):
+	case err != nil && strings.ContainsAny(withoutStrings, "=<>~"):
 		return nil, err
 	}
 	return nil, nil

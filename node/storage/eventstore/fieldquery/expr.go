@@ -149,14 +149,14 @@ func (n numberMatch) match(r *Row) bool {
 }
 
 type addrMatch struct {
-	get  func(*Row) (netip.Addr, netip.Addr)
-	not  bool
-	want netip.Prefix
+	get     func(*Row) (netip.Addr, netip.Addr)
+	negated bool
+	want    netip.Prefix
 }
 
 func (m addrMatch) match(r *Row) bool {
 	a, b := m.get(r)
-	return (m.want.Contains(a) || m.want.Contains(b)) != m.not
+	return (m.want.Contains(a) || m.want.Contains(b)) != m.negated
 }
 
 type timeMatch struct {

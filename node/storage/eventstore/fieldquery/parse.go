@@ -296,36 +296,36 @@ func (p *parser) parseValue(f field, name, operator token) (node, error) {
 	if v.kind != tokWord && v.kind != tokQuoted {
 		return nil, p.errorAt(v.pos, "a value must stand here, not %s", v)
 	}
-	o := operators[operator.text]
-	if o == opContains && f.kind != kindText {
+	operation := operators[operator.text]
+	if operation == opContains && f.kind != kindText {
 		return nil, p.errorAt(operator.pos, "~ is for text, and %s is not", name.text)
 	}
 	var n node
 	switch f.kind {
 	case kindText:
-		n = textMatch{f.text, o, strings.ToLower(v.text)}
+		n = textMatch{f.text, operation, strings.ToLower(v.text)}
 	case kindNumber:
 		want, err := strconv.ParseUint(v.text, 10, 64)
 		if err != nil {
 			return nil, p.errorAt(v.pos, "%s is a number, and %q is not", name.text, v.text)
 		}
-		n = numberMatch{f.number, o, want}
+		n = numberMatch{f.number, operation, want}
 	case kindAddr:
 		want, ok := parsePrefix(v.text)
 		if !ok {
 			return nil, p.errorAt(v.pos, "%s is an address or a prefix, and %q is not", name.text, v.text)
 		}
-		if o != opEqual && o != opNotEqual {
+		if operation != opEqual && operation != opNotEqual {
 			return nil, p.errorAt(operator.pos, "%s takes = and != only", name.text)
 		}
-		n = addrMatch{f.addr, o == opNotEqual, want}
+		n = addrMatch{f.addr, operation == opNotEqual, want}
 	default:
 		want, ok := parseTime(v.text, p.now)
 		if !ok {
 			return nil, p.errorAt(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text,
 				v.text)
 		}
-		n = timeMatch{f.time, o, want}
+		n = timeMatch{f.time, operation, want}
 	}
 	return n, p.next()
 }
