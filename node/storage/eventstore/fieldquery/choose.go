@@ -35,8 +35,10 @@ func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 		return e, nil
 	case isLogsQL || logsQLSyntax.MatchString(withoutStrings):
 		return nil, nil
+	// LogsQL rejects the source, but it is a valid search for words in this language.
 	case err == nil && !e.hasLogsQLWord:
 		return e, nil
+	// Neither language accepts the source. It looks like a comparison, so report this language's error.
 	case err != nil && strings.ContainsAny(withoutStrings, "=<>~"):
 		return nil, err
 	}
