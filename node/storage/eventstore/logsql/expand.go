@@ -37,18 +37,18 @@ func Expand(text string) Expansion {
 		return x
 	}
 	valid := x.Err == nil
-	signs := &rewriter{src: text}
+	normalized := &rewriter{src: text}
 	if !valid {
-		signs = normalizePunctuation(text)
-		x.Signs = signs.out.String()
-		x.Err = remainingError(x.Signs, valid, signs)
+		normalized = normalizePunctuation(text)
+		x.Signs = normalized.out.String()
+		x.Err = remainingError(x.Signs, valid, normalized)
 	}
 	if x.Err != nil {
 		return x
 	}
 	e := expand(x.Signs, valid, true)
 	x.Unknown = e.unknown
-	x.Narrow = e.narrow
+	x.Narrow = e.narrowNegations
 	x.valid = valid
 	if plain := e.out.String(); plain != text {
 		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
@@ -63,7 +63,7 @@ func Expand(text string) Expansion {
 }
 
 // remainingError returns the error that a query still has after its punctuation and comparisons are corrected.
-func remainingError(text string, valid bool, signs *rewriter) error {
+func remainingError(text string, valid bool, normalized *rewriter) error {
 	e := expand(text, valid, false)
 	plain := e.out.String()
 	_, err := Parse(plain, time.Now(), nil)
@@ -73,7 +73,7 @@ func remainingError(text string, valid bool, signs *rewriter) error {
 	}
 	runes := []rune(plain)
 	at := len(string(runes[:min(queryErr.Column-1, len(runes))]))
-	return &Error{column(signs.src, signs.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
+	return &Error{column(normalized.src, normalized.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
 }
 
 // Typed returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
@@ -90,20 +90,20 @@ func Typed(text string) string {
 // expander rewrites the filters before the first "|" for Expand.
 type expander struct {
 	rewriter
-	valid   bool // the source is already valid LogsQL, so its meaning must be kept
-	widen   bool // if false, only invalid syntax is corrected
-	unknown []string
-	narrow  []string
+	validSource     bool // the source is already valid LogsQL, so its meaning must be kept
+	widen           bool // if false, only invalid syntax is corrected
+	unknown         []string
+	narrowNegations []string
 
 	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	index    bool // put a bloom filter lookup (see candidates) before each case-insensitive word
-	indexed  bool // at least one such lookup was added
-	anyValue bool // a filter on several fields is not plain text, so it might match WordsField
+	useIndex           bool // put a bloom filter lookup (see candidates) before each case-insensitive word
+	indexed            bool // at least one such lookup was added
+	mayMatchWordsField bool // a filter on several fields is not plain text, so it might match WordsField
 }
 
 func expand(src string, valid, widen bool) *expander {
-	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, valid: valid, widen: widen}
+	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, validSource: valid, widen: widen}
 	e.expandFilters()
 	return e
 }
@@ -162,21 +162,21 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 		e.pos = begin
 		return false
 	}
-	own := strconv.Quote(text)
-	_, network := networkOf(text)
+	filter := strconv.Quote(text)
+	_, isNetwork := networkOf(text)
 	switch _, err := Parse(text, time.Time{}, nil); {
-	case e.valid && negated:
+	case e.validSource && negated:
 		e.noteNarrow(text)
 		return true
-	case e.valid && name != "":
-		own = text
-	case e.valid && err == nil:
-		own = text + " or " + own
+	case e.validSource && name != "":
+		filter = text
+	case e.validSource && err == nil:
+		filter = text + " or " + filter
 	}
-	if e.widen || network {
-		own = joinOr(own, e.widenedFilter(name, text, false))
+	if e.widen || isNetwork {
+		filter = joinOr(filter, e.widenedFilter(name, text, false))
 	}
-	e.replace(start, e.peek(-1).end, own)
+	e.replace(start, e.peek(-1).end, filter)
 	return true
 }
 
@@ -201,23 +201,23 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 		e.pos++
 		name += "*"
 	}
-	sign := e.current()
+	operator := e.current()
 	switch {
 	case e.pos == begin:
-	case sign.is(":"):
+	case operator.is(":"):
 		e.pos++
 		e.noteField(name)
-		e.anyValue = e.anyValue || strings.HasSuffix(name, "*")
+		e.mayMatchWordsField = e.mayMatchWordsField || strings.HasSuffix(name, "*")
 		if name == "_time" {
 			e.skipTimeRange()
 		} else {
 			e.expandTerm(Column(name), negated)
 		}
 		return true
-	case !sign.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
-	case !e.valid && (!sign.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
+	case !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
+	case !e.validSource && (!operator.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
 		// in LogsQL, "not a = b" negates a alone
-		e.valid && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
+		e.validSource && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
 		e.expandComparison(name, e.tok[begin].start)
 		return true
 	}
@@ -228,12 +228,12 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 // expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
 func (e *expander) expandComparison(name string, start int) {
 	e.noteField(name)
-	field, sign := e.src[start:e.peek(-1).end], e.current().text
+	field, operator := e.src[start:e.peek(-1).end], e.current().text
 	e.pos++
 	if e.current().is("=") && !e.current().spaceBefore {
 		e.pos++
-		if sign == ">" || sign == "<" {
-			sign += "="
+		if operator == ">" || operator == "<" {
+			operator += "="
 		}
 	}
 	begin := e.pos
@@ -256,8 +256,8 @@ func (e *expander) expandComparison(name string, start int) {
 	var filter string
 	inner := strings.Trim(text, "*")
 	switch {
-	case sign != "=" && sign != "!=":
-		filter = sign + e.src[e.tok[begin].start:end]
+	case operator != "=" && operator != "!=":
+		filter = operator + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
 		filter = joinOr("="+strconv.Quote(text), e.inNetwork(name, text, true))
 	case inner == "":
@@ -268,11 +268,11 @@ func (e *expander) expandComparison(name string, start int) {
 		filter = "=" + strconv.Quote(inner) + "*"
 	}
 	filter = field + ":" + filter
-	if sign == "!=" {
+	if operator == "!=" {
 		filter = "!(" + filter + ")"
 	}
-	if e.valid { // in LogsQL, "a = b" also means the word a and the value b
-		e.anyValue = true
+	if e.validSource { // in LogsQL, "a = b" also means the word a and the value b
+		e.mayMatchWordsField = true
 		filter = joinOr(e.src[start:end], filter)
 	}
 	e.replace(start, end, filter)
@@ -281,7 +281,7 @@ func (e *expander) expandComparison(name string, start int) {
 // expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
 func (e *expander) expandValue(name string, negated bool) {
 	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // also with a space between them
-		e.anyValue = e.anyValue || name == ""
+		e.mayMatchWordsField = e.mayMatchWordsField || name == ""
 		e.pos++
 		e.skipBrackets()
 		return
@@ -297,30 +297,30 @@ func (e *expander) expandValue(name string, negated bool) {
 	text := e.readCompound(false)
 	prefix := e.pos == end-1 && e.current().is("*")
 	isPlainText := e.pos == end || prefix
-	e.anyValue = e.anyValue ||
+	e.mayMatchWordsField = e.mayMatchWordsField ||
 		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
 	e.pos = end
 	if !isPlainText || text == "" || !e.widen {
 		return
 	}
-	more := e.widenedFilter(name, text, prefix)
+	widened := e.widenedFilter(name, text, prefix)
 	if exact {
-		more = ""
+		widened = ""
 		if !prefix {
-			more = e.inNetwork(name, text, true)
+			widened = e.inNetwork(name, text, true)
 		}
 	}
 	switch {
-	case more == "":
+	case widened == "":
 	case negated:
 		e.noteNarrow(text)
 	default:
-		if _, network := networkOf(text); e.index && name == "" && !network {
-			if first := candidates(text, prefix); first != "" {
-				more, e.indexed = first+" "+more, true
+		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
+			if prefilter := candidates(text, prefix); prefilter != "" {
+				widened, e.indexed = prefilter+" "+widened, true
 			}
 		}
-		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], more))
+		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], widened))
 	}
 }
 
@@ -331,8 +331,8 @@ func filterFunctions() []string {
 }
 
 func (e *expander) noteNarrow(text string) {
-	if _, network := networkOf(text); (network || hasHan(text)) && !slices.Contains(e.narrow, text) {
-		e.narrow = append(e.narrow, text)
+	if _, isNetwork := networkOf(text); (isNetwork || hasHan(text)) && !slices.Contains(e.narrowNegations, text) {
+		e.narrowNegations = append(e.narrowNegations, text)
 	}
 }
 
@@ -353,9 +353,9 @@ func isStandardField(name string) bool {
 		}, name)
 }
 
-func joinOr(own, more string) string {
-	if more == "" {
-		return own
+func joinOr(filter, alternative string) string {
+	if alternative == "" {
+		return filter
 	}
-	return "(" + own + " or " + more + ")"
+	return "(" + filter + " or " + alternative + ")"
 }

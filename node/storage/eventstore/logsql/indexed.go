@@ -20,9 +20,9 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
 		return "", false
 	}
-	e := &expander{rewriter: rewriter{src: x.Signs, tok: tokenize(x.Signs)}, valid: x.valid, widen: true, index: true}
+	e := &expander{rewriter: rewriter{src: x.Signs, tok: tokenize(x.Signs)}, validSource: x.valid, widen: true, useIndex: true}
 	e.expandFilters()
-	if !e.indexed || e.anyValue || slices.ContainsFunc(e.tok, mayAccessWordsField) || !hasOnlyPlainPipes(e.tok) {
+	if !e.indexed || e.mayMatchWordsField || slices.ContainsFunc(e.tok, mayAccessWordsField) || !hasOnlyPlainPipes(e.tok) {
 		return "", false
 	}
 	plain := e.out.String()
@@ -41,17 +41,17 @@ func mayAccessWordsField(t token) bool {
 // hasOnlyPlainPipes reports whether every pipe works only on its input rows. Subqueries and some pipes read the store
 // themselves.
 func hasOnlyPlainPipes(list []token) bool {
-	open := 0
+	depth := 0
 	for i, t := range list {
 		switch {
 		case t.is("(", "["):
-			open++
+			depth++
 		case t.is(")", "]"):
-			open--
+			depth--
 		case t.is("join", "union"):
 			return false
 		case t.is("|"):
-			if open != 0 || i+1 == len(list) ||
+			if depth != 0 || i+1 == len(list) ||
 				!list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit",
 					"head",
 					"first", "last", "filter", "math", "extract", "format") {
@@ -75,16 +75,16 @@ func candidates(text string, prefix bool) string {
 	if len(words) > 0 && (prefix || hasHan(text)) && isASCIIWordByte(text[len(text)-1]) {
 		words = words[:len(words)-1]
 	}
-	var all []string
+	var lookups []string
 	for _, word := range words {
-		if lower, upper := strings.ToLower(word), strings.ToUpper(word); lower != upper && len(all) < indexedWordsMax {
-			all = append(all, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
+		if lower, upper := strings.ToLower(word), strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
+			lookups = append(lookups, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
 				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
 		}
 	}
-	if len(all) == 0 {
+	if len(lookups) == 0 {
 		return ""
 	}
 	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
-		strings.Join(all, " "))
+		strings.Join(lookups, " "))
 }

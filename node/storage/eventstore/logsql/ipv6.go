@@ -25,12 +25,12 @@ const (
 // ipv6InText returns a filter that matches text containing an address of the network, in any notation.
 func ipv6InText(p netip.Prefix) string {
 	var groups [8]string
-	var zero [8]bool // the group can be 0, so "::" can replace it
+	var canBeZero [8]bool // the group can be 0, so "::" can replace it
 	bytes := p.Addr().As16()
 	for i := range groups {
 		value := int(bytes[2*i])<<8 | int(bytes[2*i+1])
 		groups[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16))
-		zero[i] = value == 0
+		canBeZero[i] = value == 0
 	}
 	tail := func(from int) string { // the groups from here on
 		if from > 6 || p.Bits() > 96 {
@@ -41,7 +41,7 @@ func ipv6InText(p netip.Prefix) string {
 	forms := []string{tail(0) + `(?::\d{1,5})?`} // after all eight groups, a further number is a port
 	for head := range groups {
 		var tails []string
-		for last := head; last < len(groups) && zero[last]; last++ {
+		for last := head; last < len(groups) && canBeZero[last]; last++ {
 			tails = append(tails, tail(last+1))
 		}
 		if len(tails) > 0 {
@@ -49,7 +49,7 @@ func ipv6InText(p netip.Prefix) string {
 		}
 	}
 	prefilter := substring(":")
-	if p.Bits() >= 16 && !zero[0] {
+	if p.Bits() >= 16 && !canBeZero[0] {
 		first, _, _ := strings.Cut(p.Addr().String(), ":")
 		prefilter = caseInsensitivePrefilter(first + ":")
 	}
@@ -64,8 +64,8 @@ func groupPattern(value, bits int) string {
 	pattern := ""
 	for i := range 4 {
 		digit := value >> (12 - 4*i) & 15
-		free := min(max(4*(i+1)-bits, 0), 4)
-		digits := hexDigits[digit : digit+1<<free]
+		freeBits := min(max(4*(i+1)-bits, 0), 4)
+		digits := hexDigits[digit : digit+1<<freeBits]
 		pattern += "[" + digits + strings.ToUpper(strings.TrimLeft(digits, "0123456789")) + "]"
 		if i < 3 && value>>(12-4*i) == 0 {
 			pattern = "(?:" + pattern + ")?"

@@ -10,29 +10,29 @@ import (
 // left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
 func normalizePunctuation(src string) *rewriter {
 	w := &rewriter{src: src, tok: tokenize(src)}
-	lists := 0 // open brackets of functions and ranges, in which a comma separates values
+	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
 	for w.pos < len(w.tok) {
 		t := w.current()
-		if w.rewriteCurlyQuotes() || lists == 0 && w.quoteSentence() {
+		if w.rewriteCurlyQuotes() || openLists == 0 && w.quoteSentence() {
 			continue
 		}
-		sign := t.text
-		if r, _ := utf8.DecodeRuneInString(sign); !t.isWord() && r >= '！' && r <= '～' {
-			sign = string(r - '！' + '!')
-		} else if i := strings.Index("。【】、", sign); i >= 0 {
-			sign = ".[],"[i/3 : i/3+1]
+		ascii := t.text
+		if r, _ := utf8.DecodeRuneInString(ascii); !t.isWord() && r >= '！' && r <= '～' {
+			ascii = string(r - '！' + '!')
+		} else if i := strings.Index("。【】、", ascii); i >= 0 {
+			ascii = ".[],"[i/3 : i/3+1]
 		}
 		switch {
-		case sign == "[", sign == "(" && w.afterRangeName(0):
-			lists++
-		case sign == "(" &&
-			(lists > 0 || w.pos > 0 && !t.spaceBefore && w.peek(-1).isWord() && !w.peek(-1).is("not", "and", "or")):
-			lists++
-		case (sign == ")" || sign == "]") && lists > 0:
-			lists--
+		case ascii == "[", ascii == "(" && w.afterRangeName(0):
+			openLists++
+		case ascii == "(" &&
+			(openLists > 0 || w.pos > 0 && !t.spaceBefore && w.peek(-1).isWord() && !w.peek(-1).is("not", "and", "or")):
+			openLists++
+		case (ascii == ")" || ascii == "]") && openLists > 0:
+			openLists--
 		}
-		if sign != t.text {
-			w.replace(t.start, t.end, sign)
+		if ascii != t.text {
+			w.replace(t.start, t.end, ascii)
 		}
 		w.pos++
 	}
@@ -63,34 +63,34 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 // it found any.
 func (r *rewriter) quoteSentence() bool {
 	first := r.current()
-	begins := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
-	if !first.isWord() && (!begins || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
+	atTermStart := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
+	if !first.isWord() && (!atTermStart || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
 		r.opensRange(1) {
 		return false
 	}
 	end := r.pos
-	open := 0
-	marks := false
-	prose := false
+	openParens := 0
+	hasPunctuation := false
+	isProse := false
 scan:
 	for ; end < len(r.tok) && (end == r.pos || !r.tok[end].spaceBefore); end++ {
 		switch t := r.tok[end]; {
 		case t.isWord() || t.is(".", "-", "/"):
-			prose = prose || hasHan(t.text)
+			isProse = isProse || hasHan(t.text)
 			continue
-		case t.is("（") && (prose || end == r.pos):
-			open++
-		case t.is("）") && open > 0:
-			open--
+		case t.is("（") && (isProse || end == r.pos):
+			openParens++
+		case t.is("）") && openParens > 0:
+			openParens--
 		case t.isProsePunctuation():
 			// between Latin words these may be meant as LogsQL punctuation
-			prose = prose || end == r.pos || !t.is("，", "。", "、", "；")
-		case !prose || !t.is("：", "！"):
+			isProse = isProse || end == r.pos || !t.is("，", "。", "、", "；")
+		case !isProse || !t.is("：", "！"):
 			break scan
 		}
-		marks = true
+		hasPunctuation = true
 	}
-	if !marks || !prose {
+	if !hasPunctuation || !isProse {
 		return false
 	}
 	stop := r.tok[end-1].end

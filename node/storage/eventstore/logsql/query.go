@@ -95,16 +95,16 @@ func (r *rewriter) locateError(text string, err error) error {
 	}
 	reason := err.Error()
 	message, rest, found := strings.Cut(reason, "; context: [")
-	read := strings.TrimSuffix(rest, "]")
+	lastRead := strings.TrimSuffix(rest, "]")
 	if i := strings.LastIndex(reason, "context: ["); found && i >= 0 {
-		read = reason[i+len("context: ["):]
-		if tail := strings.Index(read, "]; tail: ["); tail >= 0 {
-			read = read[:tail]
+		lastRead = reason[i+len("context: ["):]
+		if tail := strings.Index(lastRead, "]; tail: ["); tail >= 0 {
+			lastRead = lastRead[:tail]
 		}
-		read = strings.TrimSuffix(read, "]")
+		lastRead = strings.TrimSuffix(lastRead, "]")
 	}
-	at := len(read)
-	if i := strings.Index(text, read); i > 0 {
+	at := len(lastRead)
+	if i := strings.Index(text, lastRead); i > 0 {
 		at += i
 	}
 	for _, t := range tokenize(text) { // the offending token is the last one that the parser read
@@ -121,11 +121,11 @@ func (r *rewriter) locateError(text string, err error) error {
 
 // Filter evaluates a query against events in memory.
 type Filter struct {
-	source string
-	filter *logstorage.Filter
-	time   *logstorage.Filter // the condition on time; nil if there is none, or it is part of filter
-	timed  bool               // the query has a condition on time
-	id     string
+	source     string
+	filter     *logstorage.Filter
+	timeFilter *logstorage.Filter // the condition on time; nil if there is none, or it is part of filter
+	hasTime    bool               // the query has a condition on time
+	id         string
 }
 
 // errPiped reports a pipe in a filter, where none is allowed.
@@ -147,13 +147,13 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	if err := checkTimeRanges(w.src, now); err != nil {
 		return nil, err
 	}
-	out := &Filter{source: text, filter: f, timed: w.timed, id: w.requiredEventID()}
+	out := &Filter{source: text, filter: f, hasTime: w.timed, id: w.requiredEventID()}
 	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
 		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
 		// is evaluated separately.
 		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())
 		if err == nil {
-			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
+			out.timeFilter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
 		}
 	}
 	return out, err
@@ -163,7 +163,7 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 func (f *Filter) String() string { return f.source }
 
 // All reports whether the filter matches every event.
-func (f *Filter) All() bool { return f.time == nil && f.filter.String() == "*" }
+func (f *Filter) All() bool { return f.timeFilter == nil && f.filter.String() == "*" }
 
 // ID returns the event.id that every match must have, or "" if there is none. Readers use it to skip data that cannot
 // contain that event.
@@ -171,8 +171,8 @@ func (f *Filter) ID() string { return f.id }
 
 // Match reports whether the row matches the filter.
 func (f *Filter) Match(r *Row) bool {
-	if f.time == nil && f.timed {
+	if f.timeFilter == nil && f.hasTime {
 		return f.filter.MatchRow(r.fields)
 	}
-	return f.filter.MatchRow(r.fields[1:]) && (f.time == nil || f.time.MatchRow(r.fields[:1]))
+	return f.filter.MatchRow(r.fields[1:]) && (f.timeFilter == nil || f.timeFilter.MatchRow(r.fields[:1]))
 }

@@ -39,8 +39,8 @@ type rewriter struct {
 type edit struct{ source, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
-func rewrite(src string, split bool, sealed Sealed) *rewriter {
-	w := &rewriter{src: src, tok: tokenize(src), splitTimes: split, sealed: sealed}
+func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
+	w := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, sealed: sealed}
 	if w.current().is("options") && w.peek(1).is("(") {
 		w.pos++
 		w.skipBrackets()
@@ -166,13 +166,13 @@ func (r *rewriter) atFieldName() bool {
 
 // rewriteFieldOrWord rewrites a filter that has no field yet: it either begins with a field name, or is a bare word.
 func (r *rewriter) rewriteFieldOrWord(first token) {
-	name := r.pos
+	begin := r.pos
 	text := r.readCompound(true)
 	star := r.current().is("*") && (text == "" || !r.current().spaceBefore)
 	if star {
 		r.pos++
 	}
-	if r.current().is(":") && r.pos > name {
+	if r.current().is(":") && r.pos > begin {
 		r.pos++
 		if star {
 			text += "*"
@@ -180,7 +180,7 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 		r.rewriteField(text, first.start)
 		return
 	}
-	r.pos = name
+	r.pos = begin
 	// a bare "*" matches everything
 	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) {
 		r.pos++
@@ -193,14 +193,14 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 
 // readCompound consumes a quoted string, or a word with any adjacent punctuation and words, and returns it without
 // quotes.
-func (r *rewriter) readCompound(name bool) string {
+func (r *rewriter) readCompound(isFieldName bool) string {
 	if r.current().isQuoted() {
 		r.pos++
 		return r.peek(-1).value()
 	}
 	begin := r.pos
 	for r.pos < len(r.tok) && (r.pos == begin || !r.current().spaceBefore) &&
-		(r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !name && r.current().is(":")) {
+		(r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !isFieldName && r.current().is(":")) {
 		r.pos++
 	}
 	if r.pos == begin {
@@ -295,11 +295,11 @@ func (r *rewriter) rewriteField(name string, start int) {
 // skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
 	sealed := r.sealed
-	parts := r.matchesSubstring
+	matchesSubstring := r.matchesSubstring
 	r.sealed = nil
 	defer func() {
 		r.sealed = sealed
-		r.matchesSubstring = parts
+		r.matchesSubstring = matchesSubstring
 	}()
 	if r.current().is("[", "(") {
 		for r.pos < len(r.tok) && !r.current().is("]", ")") {
@@ -323,9 +323,9 @@ func (r *rewriter) rewriteEventID(start int) {
 		r.pos++
 	}
 	text := r.readCompound(false)
-	cut := strings.LastIndexByte(text, '/')
-	n, err := strconv.ParseUint(text[cut+1:], 10, 64)
-	if cut < 1 || err != nil {
+	slash := strings.LastIndexByte(text, '/')
+	n, err := strconv.ParseUint(text[slash+1:], 10, 64)
+	if slash < 1 || err != nil {
 		if r.depth == 1 && begin > 0 {
 			r.requiredID = text
 		}
@@ -333,7 +333,7 @@ func (r *rewriter) rewriteEventID(start int) {
 		r.rewriteFilter(true)
 		return
 	}
-	r.replace(start, r.peek(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:cut], n))
+	r.replace(start, r.peek(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:slash], n))
 }
 
 // requiredEventID returns the event.id that every match must have, or "" if the query has none or allows alternatives.
@@ -359,8 +359,8 @@ func (r *rewriter) rewriteSeverity() {
 	begin := r.pos
 	r.rewriteFilter(true)
 	for _, t := range r.tok[begin:min(r.pos, len(r.tok))] {
-		if g, ok := parseSeverity(t.value()); ok {
-			r.replace(t.start, t.end, strconv.Itoa(int(g)))
+		if severity, ok := parseSeverity(t.value()); ok {
+			r.replace(t.start, t.end, strconv.Itoa(int(severity)))
 		}
 	}
 }

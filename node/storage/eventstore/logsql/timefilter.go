@@ -19,11 +19,11 @@ type span struct{ start, end int }
 
 // timeFilter is a filter on _time, before or after a pipe.
 type timeFilter struct {
-	start     int
-	values    []span // one time or duration, or the two ends of a range
-	repeats   bool   // it is a day_range or a week_range
-	end       int
-	hasOffset bool
+	start       int
+	values      []span // one time or duration, or the two ends of a range
+	isRecurring bool   // it is a day_range or a week_range
+	end         int
+	hasOffset   bool
 }
 
 // findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the engine's parser reports.
@@ -50,8 +50,8 @@ func findTimeFilters(query string) []timeFilter {
 
 // readTimeFilter reads the part of a filter that follows "_time:".
 func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
-	filter := timeFilter{start: start, repeats: r.current().is("day_range", "week_range")}
-	if filter.repeats {
+	filter := timeFilter{start: start, isRecurring: r.current().is("day_range", "week_range")}
+	if filter.isRecurring {
 		r.pos++
 	}
 	for r.current().is(">", "<", "=") {
@@ -59,7 +59,7 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 	}
 	if !r.current().is("[", "(") {
 		filter.values = []span{r.readTimeValue()}
-		return filter, !filter.repeats
+		return filter, !filter.isRecurring
 	}
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
 		r.pos++
@@ -94,11 +94,11 @@ func addChinaZone(query string) string {
 		copied = at
 	}
 	for _, filter := range findTimeFilters(query) {
-		if filter.repeats && !filter.hasOffset {
+		if filter.isRecurring && !filter.hasOffset {
 			insert(filter.end, fmt.Sprintf(" offset %ds ", chinatime.OffsetSeconds))
 		}
 		for _, value := range filter.values {
-			if !filter.repeats && timeWithoutZone.MatchString(query[value.start:value.end]) {
+			if !filter.isRecurring && timeWithoutZone.MatchString(query[value.start:value.end]) {
 				insert(value.end, time.Time{}.In(chinatime.Zone()).Format("-07:00"))
 			}
 		}
@@ -110,7 +110,7 @@ func addChinaZone(query string) string {
 // happened".
 func checkTimeRanges(query string, now time.Time) error {
 	for _, filter := range findTimeFilters(query) {
-		if filter.repeats || len(filter.values) != 2 {
+		if filter.isRecurring || len(filter.values) != 2 {
 			continue
 		}
 		start := query[filter.values[0].start:filter.values[0].end]

@@ -36,17 +36,17 @@ func holdsText(name string) bool {
 
 // widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
-	if _, network := networkOf(text); network && !prefix {
+	if _, isNetwork := networkOf(text); isNetwork && !prefix {
 		return e.inNetwork(name, text, false)
 	}
-	more := inText(name, text, prefix)
+	filter := inText(name, text, prefix)
 	if stored := storedIPv6(text); stored != "" && !prefix {
-		if more != "" {
-			more += " or "
+		if filter != "" {
+			filter += " or "
 		}
-		more += joinOr(strconv.Quote(stored), inText(name, stored, false))
+		filter += joinOr(strconv.Quote(stored), inText(name, stored, false))
 	}
-	return more
+	return filter
 }
 
 // inText returns a filter for a word inside free text, or "" if the field holds no text. The engine splits words only
@@ -162,26 +162,26 @@ func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 		return filter + " or " + ipv6InText(p)
 	}
 	var octets []string
-	fixed := ""
+	literalPrefix := ""
 	for i, b := range p.Addr().As4() {
-		switch free := 8*(i+1) - p.Bits(); {
-		case free <= 0:
+		switch freeBits := 8*(i+1) - p.Bits(); {
+		case freeBits <= 0:
 			octets = append(octets, strconv.Itoa(int(b)))
-			fixed = strings.Join(octets, ".")
-		case free >= 8:
+			literalPrefix = strings.Join(octets, ".")
+		case freeBits >= 8:
 			octets = append(octets, `\d{1,3}`)
 		default:
 			var values []string
-			for v := range 1 << free {
+			for v := range 1 << freeBits {
 				values = append(values, strconv.Itoa(int(b)+v))
 			}
 			octets = append(octets, "(?:"+strings.Join(values, "|")+")")
 		}
 	}
 	if p.Bits() < 32 {
-		fixed += "."
+		literalPrefix += "."
 	}
-	return filter + " or (" + substring(fixed) +
+	return filter + " or (" + substring(literalPrefix) +
 		" ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
 }
 

@@ -65,11 +65,11 @@ var byteKinds = func() (kinds [256]uint8) {
 
 // Add collects the words of one of the row's values, which must be in its stored form.
 func (w *Words) Add(value []byte) {
-	var all uint8
+	var classes uint8
 	for _, c := range value {
-		all |= byteKinds[c]
+		classes |= byteKinds[c]
 	}
-	if all&notASCII == 0 && all&(lowerCase|upperCase) != lowerCase|upperCase {
+	if classes&notASCII == 0 && classes&(lowerCase|upperCase) != lowerCase|upperCase {
 		return
 	}
 	for i := 0; i < len(value) && !w.mustScan; {
@@ -79,13 +79,13 @@ func (w *Words) Add(value []byte) {
 			i++
 			continue
 		}
-		begin, later := i, uint8(0)
+		begin, rest := i, uint8(0)
 		for i++; i < len(value) && byteKinds[value[i]]&inWord != 0; i++ {
-			later |= byteKinds[value[i]]
+			rest |= byteKinds[value[i]]
 		}
-		letters := (first | later) & (lowerCase | upperCase)
-		joined := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
-		if letters&lowerCase != 0 && later&upperCase != 0 || joined && letters != 0 {
+		letters := (first | rest) & (lowerCase | upperCase)
+		nextToNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
+		if letters&lowerCase != 0 && rest&upperCase != 0 || nextToNonASCII && letters != 0 {
 			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
 				w.hashes = append(w.hashes, sum)
 				w.mustScan = len(w.hashes) > wordsMax
