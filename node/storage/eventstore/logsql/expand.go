@@ -14,7 +14,7 @@ import (
 // expansion.
 const typedPrefix = "#typed: "
 
-// Expansion is a user's query translated into the plain LogsQL that Parse and every release understand.
+// Expansion is a user's query translated into plain LogsQL, which Parse understands in every release.
 type Expansion struct {
 	Text    string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
 	Signs   string   // the input with full-width punctuation replaced by ASCII
@@ -102,6 +102,8 @@ type expander struct {
 	mayMatchWordsField bool // a filter on several fields is not plain text, so it might match WordsField
 }
 
+// expand runs an expander over src. valid means that src is already valid LogsQL. With widen, search terms also get the
+// alternatives of widenedFilter; without it, only invalid syntax is corrected.
 func expand(src string, valid, widen bool) *expander {
 	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, validSource: valid, widen: widen}
 	e.expandFilters()
@@ -114,6 +116,7 @@ func (e *expander) expandFilters() {
 		e.skipBrackets()
 	}
 	e.expandTerms("", false, "|", ";")
+	// Copy the rest of the source to the output.
 	e.replace(len(e.src), len(e.src), "")
 }
 
@@ -130,6 +133,8 @@ func (e *expander) expandTerms(name string, negated bool, until ...string) {
 	}
 }
 
+// expandTerm consumes and expands one filter. name is its field, or "" if none has been read yet. negated is true under
+// an odd number of negations.
 func (e *expander) expandTerm(name string, negated bool) {
 	if e.depth >= depthMax { // Parse refuses it
 		e.pos = len(e.tok)
@@ -147,6 +152,7 @@ func (e *expander) expandTerm(name string, negated bool) {
 		e.pos++
 		e.expandTerms(name, negated, ")")
 		e.pos++
+	// expandIPv6 and expandFieldFilter do the rewriting themselves, and return true if they consumed the term.
 	case e.expandIPv6(name, negated):
 	case name != "" || !e.expandFieldFilter(negated):
 		e.expandValue(name, negated)
@@ -164,6 +170,7 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	}
 	filter := strconv.Quote(text)
 	_, isNetwork := networkOf(text)
+	// In a valid query, the unquoted text already has a meaning in LogsQL, which must be kept.
 	switch _, err := Parse(text, time.Time{}, nil); {
 	case e.validSource && negated:
 		e.noteNarrow(text)
@@ -203,6 +210,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 	}
 	operator := e.current()
 	switch {
+	// There is no name.
 	case e.pos == begin:
 	case operator.is(":"):
 		e.pos++
@@ -214,9 +222,13 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 			e.expandTerm(Column(name), negated)
 		}
 		return true
+	// No comparison follows, or the name has a wildcard.
 	case !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
+	// In an invalid query, "name = value" is a comparison, unless the name is unknown and the operator is attached only
+	// to the value, as in "word =value".
 	case !e.validSource && (!operator.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
-		// in LogsQL, "not a = b" negates a alone
+		// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
+		// negates a alone.
 		e.validSource && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
 		e.expandComparison(name, e.tok[begin].start)
 		return true
@@ -287,6 +299,7 @@ func (e *expander) expandValue(name string, negated bool) {
 		return
 	}
 	begin, start := e.pos, e.current().start
+	// rewriteValue is used only to find the end of the condition. The condition is then read again from its start.
 	e.rewriteValue()
 	end := e.pos
 	e.pos = begin
@@ -296,6 +309,7 @@ func (e *expander) expandValue(name string, negated bool) {
 	}
 	text := e.readCompound(false)
 	prefix := e.pos == end-1 && e.current().is("*")
+	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition.
 	isPlainText := e.pos == end || prefix
 	e.mayMatchWordsField = e.mayMatchWordsField ||
 		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
@@ -330,12 +344,15 @@ func filterFunctions() []string {
 		le_field len_range lt_field pattern_match pattern_match_full pattern_match_prefix pattern_match_suffix range re seq string_range value_type`)
 }
 
+// noteNarrow records a negated Chinese word or network for Expansion.Narrow. Negated terms are not widened, so they
+// exclude fewer events than the user may expect.
 func (e *expander) noteNarrow(text string) {
 	if _, isNetwork := networkOf(text); (isNetwork || hasHan(text)) && !slices.Contains(e.narrowNegations, text) {
 		e.narrowNegations = append(e.narrowNegations, text)
 	}
 }
 
+// noteField records name for Expansion.Unknown if stored events may not have that field.
 func (e *expander) noteField(name string) {
 	// Most logs have no message field, only their original line.
 	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&

@@ -26,7 +26,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		return "", false
 	}
 	plain := e.out.String()
-	at := len(plain) - len(x.Signs) + e.current().start // where the filters end
+	at := len(plain) - len(x.Signs) + e.current().start // the offset in plain at which the filters end and the pipes begin
 	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
@@ -34,6 +34,8 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	return q.Text, true
 }
 
+// mayAccessWordsField reports whether t could name WordsField, which begins with "_stream", or match the hashes in it,
+// or set query options.
 func mayAccessWordsField(t token) bool {
 	return t.is("options") || strings.Contains(t.value(), "_stream") || hasHashLetter(t.value())
 }
@@ -69,14 +71,17 @@ func candidates(text string, prefix bool) string {
 		return ""
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || !isWordRune(r) })
-	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) { // it may be the end of a longer word
+	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) { // the first word may be the end of a longer one
 		words = words[1:]
 	}
+	// Likewise, the last word may be only the beginning of a longer one.
 	if len(words) > 0 && (prefix || hasHan(text)) && isASCIIWordByte(text[len(text)-1]) {
 		words = words[:len(words)-1]
 	}
 	var lookups []string
 	for _, word := range words {
+		// A row has the word either as a hash in WordsField, or in lower case, upper case or capitalised (see
+		// words.go). Words without letters are skipped.
 		if lower, upper := strings.ToLower(word), strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
 			lookups = append(lookups, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
 				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
@@ -85,6 +90,7 @@ func candidates(text string, prefix bool) string {
 	if len(lookups) == 0 {
 		return ""
 	}
+	// A row passes if its stream has no word lists, if it is marked for scanning, or if it has all the words.
 	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
 		strings.Join(lookups, " "))
 }

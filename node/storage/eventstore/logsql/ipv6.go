@@ -16,8 +16,9 @@ const (
 	hexDigits = "0123456789abcdef"
 	anyGroup  = `[0-9a-fA-F]{1,4}`
 
-	// A colon before an address belongs to a label such as "src:"; after it may come a colon, or a full stop with a
-	// port. No (?i) here: with negated classes it makes the engine's parser many times slower.
+	// beforeIPv6 and afterIPv6 match the text around an address. A colon before the address must belong to a label such
+	// as "src:". A colon, or a full stop with a port, may follow it. The patterns avoid (?i), which makes the engine's
+	// parser many times slower when combined with negated classes.
 	beforeIPv6 = `(?:^|[^\w:]:?|[g-zG-Z_]\w*:)`
 	afterIPv6  = `(?:$|[^\w:.]|:(?:$|[^\w:])|\.\d*(?:$|[^\d.]))`
 )
@@ -32,13 +33,14 @@ func ipv6InText(p netip.Prefix) string {
 		groups[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16))
 		canBeZero[i] = value == 0
 	}
-	tail := func(from int) string { // the groups from here on
+	tail := func(from int) string { // matches the groups from this index on; the last two may be written as an IPv4 address
 		if from > 6 || p.Bits() > 96 {
 			return joinGroups(groups[from:])
 		}
 		return joinGroups(append(slices.Clone(groups[from:6]), `(?:`+anyGroup+`:`+anyGroup+`|\d{1,3}(?:\.\d{1,3}){3})`))
 	}
 	forms := []string{tail(0) + `(?::\d{1,5})?`} // after all eight groups, a further number is a port
+	// Add the compressed forms, in which "::" replaces the zero groups from head to last.
 	for head := range groups {
 		var tails []string
 		for last := head; last < len(groups) && canBeZero[last]; last++ {
@@ -56,17 +58,20 @@ func ipv6InText(p netip.Prefix) string {
 	return "(" + prefilter + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
 }
 
-// groupPattern matches the groups whose first bits are those of value, with or without leading zeros.
+// groupPattern returns a pattern for the 16-bit groups whose first bits are those of value, with or without leading
+// zeros.
 func groupPattern(value, bits int) string {
 	if bits == 0 {
 		return anyGroup
 	}
 	pattern := ""
 	for i := range 4 {
+		// Each hex digit becomes a character class of the values that its bits outside the prefix allow, in both cases.
 		digit := value >> (12 - 4*i) & 15
 		freeBits := min(max(4*(i+1)-bits, 0), 4)
 		digits := hexDigits[digit : digit+1<<freeBits]
 		pattern += "[" + digits + strings.ToUpper(strings.TrimLeft(digits, "0123456789")) + "]"
+		// The digits so far may all be zero, so they are optional.
 		if i < 3 && value>>(12-4*i) == 0 {
 			pattern = "(?:" + pattern + ")?"
 		}

@@ -18,8 +18,10 @@ func normalizePunctuation(src string) *rewriter {
 		}
 		ascii := t.text
 		if r, _ := utf8.DecodeRuneInString(ascii); !t.isWord() && r >= '！' && r <= '～' {
+			// The full-width forms have the same order as their ASCII counterparts.
 			ascii = string(r - '！' + '!')
 		} else if i := strings.Index("。【】、", ascii); i >= 0 {
+			// Each of the four Chinese characters takes three bytes in UTF-8.
 			ascii = ".[],"[i/3 : i/3+1]
 		}
 		switch {
@@ -64,6 +66,8 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 func (r *rewriter) quoteSentence() bool {
 	first := r.current()
 	atTermStart := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
+	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It cannot
+	// begin a range.
 	if !first.isWord() && (!atTermStart || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
 		r.opensRange(1) {
 		return false
@@ -73,6 +77,8 @@ func (r *rewriter) quoteSentence() bool {
 	hasPunctuation := false
 	isProse := false
 scan:
+	// Scan up to the next space or LogsQL operator. The text is quoted only if it has Chinese punctuation and reads as
+	// prose.
 	for ; end < len(r.tok) && (end == r.pos || !r.tok[end].spaceBefore); end++ {
 		switch t := r.tok[end]; {
 		case t.isWord() || t.is(".", "-", "/"):
@@ -85,6 +91,7 @@ scan:
 		case t.isProsePunctuation():
 			// between Latin words these may be meant as LogsQL punctuation
 			isProse = isProse || end == r.pos || !t.is("，", "。", "、", "；")
+		// A full-width colon or exclamation mark continues prose. Any other token ends the sentence.
 		case !isProse || !t.is("：", "！"):
 			break scan
 		}
@@ -126,6 +133,7 @@ func (r *rewriter) opensRange(n int) bool {
 	return r.peek(n).is("【") && r.afterRangeName(n)
 }
 
+// afterRangeName reports whether the n-th token from here follows the name of a range function, or "_time:".
 func (r *rewriter) afterRangeName(n int) bool {
 	return r.pos+n > 0 && r.peek(n-1).is("range", "day_range", "week_range") ||
 		r.pos+n > 1 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")

@@ -25,6 +25,7 @@ type Error struct {
 // Error returns the column and the reason.
 func (e *Error) Error() string { return fmt.Sprintf("query, column %d: %s", e.Column, e.Reason) }
 
+// column converts a byte offset in s to a column, counted in characters from 1.
 func column(s string, at int) int { return utf8.RuneCountInString(s[:at]) + 1 }
 
 // Query is a validated query, rewritten for the engine.
@@ -171,6 +172,7 @@ func (f *Filter) ID() string { return f.id }
 
 // Match reports whether the row matches the filter.
 func (f *Filter) Match(r *Row) bool {
+	// r.fields[0] is _time. filter sees that field only if it contains the time condition itself.
 	if f.timeFilter == nil && f.hasTime {
 		return f.filter.MatchRow(r.fields)
 	}

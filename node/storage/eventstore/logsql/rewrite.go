@@ -192,7 +192,7 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 }
 
 // readCompound consumes a quoted string, or a word with any adjacent punctuation and words, and returns it without
-// quotes.
+// quotes. A colon ends a field name, but is part of any other text.
 func (r *rewriter) readCompound(isFieldName bool) string {
 	if r.current().isQuoted() {
 		r.pos++
@@ -294,6 +294,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 
 // skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
+	// A time is never encrypted and is no substring match, so both settings are restored afterwards.
 	sealed := r.sealed
 	matchesSubstring := r.matchesSubstring
 	r.sealed = nil
@@ -325,6 +326,7 @@ func (r *rewriter) rewriteEventID(start int) {
 	text := r.readCompound(false)
 	slash := strings.LastIndexByte(text, '/')
 	n, err := strconv.ParseUint(text[slash+1:], 10, 64)
+	// Text that does not have the form node/sequence is an alert's ID.
 	if slash < 1 || err != nil {
 		if r.depth == 1 && begin > 0 {
 			r.requiredID = text

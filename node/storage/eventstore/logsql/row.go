@@ -16,7 +16,8 @@ import (
 type Row struct {
 	fields []logstorage.Field
 	text   []byte
-	ends   []int
+	// ends holds a pair for each value in text: the index of its field, and the offset at which the value ends.
+	ends []int
 }
 
 // Set fills the row from an event that the given node (site/node) received. The row is valid until e or the row
@@ -25,7 +26,7 @@ func (r *Row) Set(e *event.Event, node string) {
 	r.fields = r.fields[:0]
 	r.text = r.text[:0]
 	r.ends = r.ends[:0]
-	// must be the first field; see Match
+	// _time must be the first field; see Filter.Match.
 	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)
@@ -41,12 +42,14 @@ func (r *Row) Set(e *event.Event, node string) {
 	}
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
+		// A list occupies several fields of the event, from i up to end.
 		f, end := &fields[i], e.End(i)
 		name := e.NameOf(f)
 		if f.Name() == event.Message {
 			name = "_msg"
 		}
 		switch raw := e.Raw(f); {
+		// The first field of a name wins.
 		case r.has(name):
 		case f.InList():
 			r.addFormatted(name, func(b []byte) []byte {

@@ -61,6 +61,7 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 		filter.values = []span{r.readTimeValue()}
 		return filter, !filter.isRecurring
 	}
+	// Read the two ends of the range: the first is followed by a comma, and the second by a closing bracket.
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
 		r.pos++
 		filter.values = append(filter.values, r.readTimeValue())

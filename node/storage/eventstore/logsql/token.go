@@ -81,6 +81,8 @@ func tokenize(s string) []token {
 	return list
 }
 
+// tokenLen returns the length in bytes of the token at the start of s. r is the first rune of s, and size is its
+// length.
 func tokenLen(s string, r rune, size int) int {
 	n := 0
 	for c, w := r, size; n < len(s) && isWordRune(c); c, w = utf8.DecodeRuneInString(s[n:]) {

@@ -82,6 +82,8 @@ func substring(text string) string { return "*" + strconv.Quote(text) + "*" }
 // caseInsensitivePrefilter returns a disjunction of substring filters that matches text in any combination of cases.
 func caseInsensitivePrefilter(text string) string {
 	runes := []rune(text)
+	// Choose the most selective piece of text with at most maxPrefilterLetters letters, and then list all its
+	// spellings.
 	var best []rune
 	score := 0
 	for i := range runes {
@@ -94,7 +96,7 @@ func caseInsensitivePrefilter(text string) string {
 				}
 			}
 			size += len(string(runes[j]))
-			// Five bytes are rare enough; beyond them, fewer letters mean fewer passes.
+			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
 			if s := min(size, 5)*(maxPrefilterLetters+1) - letters; s > score {
 				best, score = runes[i:j+1], s
 			}
@@ -161,6 +163,8 @@ func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 		}
 		return filter + " or " + ipv6InText(p)
 	}
+	// For IPv4 addresses inside text, build a pattern for each octet. The literal prefix that all addresses share
+	// serves as a fast substring prefilter.
 	var octets []string
 	literalPrefix := ""
 	for i, b := range p.Addr().As4() {

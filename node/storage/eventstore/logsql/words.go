@@ -69,6 +69,7 @@ func (w *Words) Add(value []byte) {
 	for _, c := range value {
 		classes |= byteKinds[c]
 	}
+	// ASCII text in a single case has no words to list.
 	if classes&notASCII == 0 && classes&(lowerCase|upperCase) != lowerCase|upperCase {
 		return
 	}
@@ -85,6 +86,8 @@ func (w *Words) Add(value []byte) {
 		}
 		letters := (first | rest) & (lowerCase | upperCase)
 		nextToNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
+		// List a word in mixed case, other than a capitalised one, and any word with letters that touches non-ASCII
+		// text.
 		if letters&lowerCase != 0 && rest&upperCase != 0 || nextToNonASCII && letters != 0 {
 			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
 				w.hashes = append(w.hashes, sum)
