@@ -87,10 +87,10 @@ func backupDay(
 	if err := os.MkdirAll(target, 0o700); err != nil {
 		return err
 	}
-	kept := []string{dayIndexFile}
+	wantedFiles := []string{dayIndexFile}
 	for p := range current.Parts {
 		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
-		kept = append(kept, file)
+		wantedFiles = append(wantedFiles, file)
 		// Parts are immutable, and a file gets its final name only when it is complete.
 		if info, err := os.Stat(filepath.Join(target,
 			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
@@ -119,7 +119,7 @@ func backupDay(
 	}
 	entries, err := os.ReadDir(target)
 	for _, e := range entries { // remove parts that were merged since the last backup
-		if !slices.Contains(kept, e.Name()) {
+		if !slices.Contains(wantedFiles, e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
 		}
 	}
@@ -128,19 +128,19 @@ func backupDay(
 
 // newDayIndex returns the backup index of the day whose parts are in from. The file sizes are filled in later.
 func newDayIndex(dir, from, day string) (dayIndex, error) {
-	n := dayIndex{Format: format.Current, Parts: map[string]int64{}}
+	index := dayIndex{Format: format.Current, Parts: map[string]int64{}}
 	list, err := listParts(from)
 	if err != nil {
-		return n, err
+		return index, err
 	}
 	for _, p := range list {
-		n.Parts[p] = 0
-		if a, err := readMetadata(filepath.Join(from, p)); err == nil { // the rows of an unreadable part count as lost
-			n.Rows += a.RowsCount
+		index.Parts[p] = 0
+		if meta, err := readMetadata(filepath.Join(from, p)); err == nil { // the rows of an unreadable part count as lost
+			index.Rows += meta.RowsCount
 		}
 	}
-	n.Sources, err = sources(dir, day)
-	return n, err
+	index.Sources, err = sources(dir, day)
+	return index, err
 }
 
 // encryptionPurpose returns the string that binds an encrypted file to its storage, day and part.

@@ -23,15 +23,15 @@ type dayIndex struct {
 	Sources []string         `json:"sources"` // see sources
 }
 
-func readDayIndex(dir, name, day string, vault sealfile.Vault) (n dayIndex, err error) {
+func readDayIndex(dir, name, day string, vault sealfile.Vault) (index dayIndex, err error) {
 	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(name, day, ""))
 	if err == nil {
-		err = json.Unmarshal(text, &n)
+		err = json.Unmarshal(text, &index)
 	}
-	if n.Format > format.Current {
-		err = &format.NewerError{What: "the backup in " + dir, Found: n.Format, MaxSupported: format.Current}
+	if index.Format > format.Current {
+		err = &format.NewerError{What: "the backup in " + dir, Found: index.Format, MaxSupported: format.Current}
 	}
-	return n, err
+	return index, err
 }
 
 // covers reports whether the day has only grown since the earlier index old.

@@ -54,10 +54,10 @@ func moveFilter(class event.Class) string {
 func (m *Move) Run(
 	ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error),
 ) (rows uint64, err error) {
-	p := moveCheckpoint{Done: map[string]time.Time{}}
+	checkpoint := moveCheckpoint{Done: map[string]time.Time{}}
 	text, err := os.ReadFile(filepath.Join(m.Dir, checkpointFile))
 	if err == nil {
-		err = json.Unmarshal(text, &p)
+		err = json.Unmarshal(text, &checkpoint)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, fmt.Errorf("read the event migration progress: %w", err)
@@ -68,13 +68,13 @@ func (m *Move) Run(
 		if err != nil {
 			return rows, err
 		}
-		_, dedupe := p.Done[name] // an earlier run was interrupted, or has finished
+		_, dedupe := checkpoint.Done[name] // an earlier run was interrupted, or has finished
 		for _, day := range list {
 			at, err := time.Parse(dayLayout, day)
 			if err != nil {
 				return rows, err
 			}
-			n, err := m.moveDay(ctx, class, name, at, &p, &dedupe)
+			n, err := m.moveDay(ctx, class, name, at, &checkpoint, &dedupe)
 			rows += n
 			if err != nil {
 				return rows, fmt.Errorf("move the %s of %s: %w", name, at.Format(time.DateOnly), err)
@@ -88,10 +88,10 @@ func (m *Move) Run(
 }
 
 func (m *Move) moveDay(
-	ctx context.Context, class event.Class, name string, day time.Time, p *moveCheckpoint, dedupe *bool,
+	ctx context.Context, class event.Class, name string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
 ) (rows uint64, err error) {
 	begin, end := day, day.Add(24*time.Hour)
-	if done := p.Done[name]; done.After(begin) {
+	if done := checkpoint.Done[name]; done.After(begin) {
 		begin = done
 	}
 	if !begin.Before(end) {
@@ -119,16 +119,16 @@ func (m *Move) moveDay(
 		*dedupe = false
 		begin = next
 		count = 0
-		if err := m.saveCheckpoint(p, name, next); err != nil {
+		if err := m.saveCheckpoint(checkpoint, name, next); err != nil {
 			return rows, err
 		}
 	}
-	return rows, m.saveCheckpoint(p, name, end)
+	return rows, m.saveCheckpoint(checkpoint, name, end)
 }
 
-func (m *Move) saveCheckpoint(p *moveCheckpoint, name string, done time.Time) error {
-	p.Done[name] = done
-	text, err := json.Marshal(p)
+func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, name string, done time.Time) error {
+	checkpoint.Done[name] = done
+	text, err := json.Marshal(checkpoint)
 	if err != nil {
 		return err
 	}
@@ -140,8 +140,8 @@ func (m *Move) moveChunk(
 	ctx context.Context, class event.Class, from, to time.Time, dedupe bool,
 ) (rows uint64, err error) {
 	q := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}
-	has := map[uint64]bool{}
-	number := func(r victorialogs.Row) uint64 {
+	inCluster := map[uint64]bool{}
+	sequenceOf := func(r victorialogs.Row) uint64 {
 		n, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64)
 		return n
 	}
@@ -152,7 +152,7 @@ func (m *Move) moveChunk(
 		targetQuery := q
 		targetQuery.Query = fmt.Sprintf("{%s=%q} | fields event.sequence", event.Node, m.Node)
 		if err := m.To.Query(ctx, class, targetQuery, func(r victorialogs.Row) error {
-			has[number(r)] = true
+			inCluster[sequenceOf(r)] = true
 			return nil
 		}); err != nil {
 			return 0, err
@@ -167,7 +167,7 @@ func (m *Move) moveChunk(
 		return err
 	}
 	err = m.From.Query(ctx, class, q, func(r victorialogs.Row) error {
-		if has[number(r)] {
+		if inCluster[sequenceOf(r)] {
 			return nil
 		}
 		batch = append(batch, r)

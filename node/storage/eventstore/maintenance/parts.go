@@ -49,9 +49,9 @@ func Days(dir string) ([]string, error) {
 func dayPath(dir, day string) string { return filepath.Join(dir, partitionsDir, day) }
 
 // listParts lists the parts of a day by their path relative to the day's directory, such as datadb/18A2….
-func listParts(day string) (list []string, err error) {
+func listParts(dayDir string) (list []string, err error) {
 	for _, partDir := range partDirs() {
-		text, err := os.ReadFile(filepath.Join(day, partDir, partsFile))
+		text, err := os.ReadFile(filepath.Join(dayDir, partDir, partsFile))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the engine was stopped while it was creating the day
 		}
@@ -60,11 +60,11 @@ func listParts(day string) (list []string, err error) {
 			err = json.Unmarshal(text, &names)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("list the parts of %s: %w", day, err)
+			return nil, fmt.Errorf("list the parts of %s: %w", dayDir, err)
 		}
 		for _, n := range names {
 			if n != filepath.Base(n) {
-				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", day, n)
+				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", dayDir, n)
 			}
 			list = append(list, partDir+"/"+n)
 		}
@@ -121,12 +121,12 @@ type partMetadata struct {
 	MinTimestamp, MaxTimestamp int64
 }
 
-func readMetadata(part string) (a partMetadata, err error) {
+func readMetadata(part string) (meta partMetadata, err error) {
 	text, err := os.ReadFile(filepath.Join(part, metadataFile))
 	if err == nil {
-		err = json.Unmarshal(text, &a)
+		err = json.Unmarshal(text, &meta)
 	}
-	return a, err
+	return meta, err
 }
 
 // holdsEvents reports whether a part holds events, as opposed to the index of streams.
@@ -135,7 +135,7 @@ func holdsEvents(part string) bool { return strings.HasPrefix(part, "datadb/") }
 // checkSize verifies that a part with events has the size that its metadata gives. This is the only check possible
 // before the part is signed.
 func checkSize(part string) error {
-	a, err := readMetadata(part)
+	meta, err := readMetadata(part)
 	if err != nil {
 		return err
 	}
@@ -150,15 +150,15 @@ func checkSize(part string) error {
 			size += info.Size()
 		}
 	}
-	if err == nil && size != a.CompressedSizeBytes {
-		return fmt.Errorf("it has %d bytes, and was written with %d", size, a.CompressedSizeBytes)
+	if err == nil && size != meta.CompressedSizeBytes {
+		return fmt.Errorf("it has %d bytes, and was written with %d", size, meta.CompressedSizeBytes)
 	}
 	return err
 }
 
 // writeParts writes the engine's lists of a day's parts. The index list is written first, because events cannot be
 // found without their stream's index entry.
-func writeParts(day string, list []string) error {
+func writeParts(dayDir string, list []string) error {
 	for _, partDir := range slices.Backward(partDirs()) {
 		names := []string{}
 		for _, p := range list {
@@ -168,10 +168,10 @@ func writeParts(day string, list []string) error {
 		}
 		text, err := json.Marshal(names)
 		if err == nil {
-			err = os.MkdirAll(filepath.Join(day, partDir), 0o700)
+			err = os.MkdirAll(filepath.Join(dayDir, partDir), 0o700)
 		}
 		if err == nil {
-			err = durable.WriteFile(filepath.Join(day, partDir, partsFile), text, 0o600)
+			err = durable.WriteFile(filepath.Join(dayDir, partDir, partsFile), text, 0o600)
 		}
 		if err != nil {
 			return err

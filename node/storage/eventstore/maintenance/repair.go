@@ -34,14 +34,14 @@ type Repaired struct {
 // Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
 // times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
 // its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
-func Repair(ctx context.Context, dir, crashOutput string, signed VerifyFunc) (done []Repaired, err error) {
+func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (done []Repaired, err error) {
 	release, free := lockEngine(filepath.Join(dir, "data", "flock.lock"))
 	if !free {
 		return nil, nil
 	}
 	defer release()
 	days, err := Days(dir)
-	r := &repair{dir: dir, signed: signed, readBudget: maxRepairReadBytes}
+	r := &repair{dir: dir, verify: verify, readBudget: maxRepairReadBytes}
 	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil &&
 		!resourceErrorPattern.MatchString(crashOutput) {
 		r.crashPart = m[1] + "/" + m[2]
@@ -57,7 +57,7 @@ func Repair(ctx context.Context, dir, crashOutput string, signed VerifyFunc) (do
 
 type repair struct {
 	dir        string
-	signed     VerifyFunc
+	verify     VerifyFunc
 	crashPart  string // day/part
 	readBudget int64
 	done       []Repaired
@@ -144,11 +144,11 @@ func (r *repair) check(day, part string) error {
 
 func (r *repair) inspect(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
-	a, err := readMetadata(path)
+	meta, err := readMetadata(path)
 	if err != nil {
 		return err
 	}
-	finished, err := os.Stat(filepath.Join(path, metadataFile))
+	metaInfo, err := os.Stat(filepath.Join(path, metadataFile))
 	if err != nil {
 		return err
 	}
@@ -166,20 +166,20 @@ func (r *repair) inspect(day, part string) error {
 		if name != metadataFile && name != "." {
 			size += info.Size()
 		}
-		if info.ModTime().Sub(finished.ModTime()) > time.Second {
+		if info.ModTime().Sub(metaInfo.ModTime()) > time.Second {
 			modifiedLater = append(modifiedLater, name)
 		}
 	}
-	if holdsEvents(part) && size != a.CompressedSizeBytes {
-		return fmt.Errorf("it has %d bytes, and was written with %d", size, a.CompressedSizeBytes)
+	if holdsEvents(part) && size != meta.CompressedSizeBytes {
+		return fmt.Errorf("it has %d bytes, and was written with %d", size, meta.CompressedSizeBytes)
 	}
 	if len(modifiedLater) == 0 || size > r.readBudget {
 		return nil
 	}
 	r.readBudget -= size
 	// without a valid manifest the part counts as unsigned
-	if known, _ := readManifest(r.dir, day, r.signed); known[part] != "" {
-		return new(Findings).check(path, part, known[part])
+	if digests, _ := readManifest(r.dir, day, r.verify); digests[part] != "" {
+		return new(Findings).check(path, part, digests[part])
 	}
 	for _, name := range modifiedLater {
 		if b, _ := os.ReadFile(filepath.Join(path,

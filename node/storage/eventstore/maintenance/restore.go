@@ -29,7 +29,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 	}
 	for _, e := range entries {
 		day, _, _ := strings.Cut(e.Name(), ".")
-		n, err := readDayIndex(filepath.Join(from, e.Name()), name, day, vault)
+		index, err := readDayIndex(filepath.Join(from, e.Name()), name, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // an interrupted backup, or not a day
 		}
@@ -48,10 +48,10 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 		stagingDir := filepath.Join(dir, "restored", day)
 		disjoint := false
 		if err = ctx.Err(); err == nil {
-			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, name, day, n, vault, &out)
+			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, name, day, index, vault, &out)
 		}
 		if err == nil {
-			disjoint, err = addSources(dir, day, n.Sources)
+			disjoint, err = addSources(dir, day, index.Sources)
 		}
 		if err == nil {
 			err = mergeDay(stagingDir, dayPath(dir, day), disjoint, &out)
@@ -69,38 +69,38 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 // mergeDay moves an unpacked day into the store. The store may already have that day, for example the day of a
 // disaster. It then gains all parts if the sources are disjoint, and otherwise only the parts whose time range overlaps
 // none of its own, so that no event is duplicated.
-func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
+func mergeDay(stagingDir, dayDir string, disjoint bool, out *Copied) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(day); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(dayDir); errors.Is(err, fs.ErrNotExist) {
 		out.Days = out.Days + 1
 		out.Parts = out.Parts + len(candidates)
-		if err := os.MkdirAll(filepath.Dir(day), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Dir(dayDir), 0o700); err != nil {
 			return err
 		}
-		return durable.Move(stagingDir, day)
+		return durable.Move(stagingDir, dayDir)
 	}
-	have, err := listParts(day)
+	have, err := listParts(dayDir)
 	if err != nil {
 		return err
 	}
 	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(have, p) })
 	added := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool {
-		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), day, have)
+		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, have)
 	})
 	if len(added) < len(candidates) {
-		out.Skipped = append(out.Skipped, filepath.Base(day))
+		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
 	}
 	if slices.ContainsFunc(added, holdsEvents) {
 		for _, p := range added {
-			if err := errors.Join(os.RemoveAll(filepath.Join(day, p)),
-				durable.Move(filepath.Join(stagingDir, p), filepath.Join(day, p))); err != nil {
+			if err := errors.Join(os.RemoveAll(filepath.Join(dayDir, p)),
+				durable.Move(filepath.Join(stagingDir, p), filepath.Join(dayDir, p))); err != nil {
 				return err
 			}
 		}
-		if err := writeParts(day, append(have, added...)); err != nil {
+		if err := writeParts(dayDir, append(have, added...)); err != nil {
 			return err
 		}
 		out.Days = out.Days + 1
@@ -110,20 +110,20 @@ func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
 }
 
 // overlaps reports whether any of the day's parts in have may hold the same events as part.
-func overlaps(part, day string, have []string) bool {
+func overlaps(part, dayDir string, have []string) bool {
 	a, err := readMetadata(part)
 	return err != nil || slices.ContainsFunc(have, func(p string) bool {
-		b, err := readMetadata(filepath.Join(day, p))
+		b, err := readMetadata(filepath.Join(dayDir, p))
 		return holdsEvents(p) && (err != nil || a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp)
 	})
 }
 
-func unpackDay(from, stagingDir, name, day string, n dayIndex, vault sealfile.Vault, out *Copied) error {
+func unpackDay(from, stagingDir, name, day string, index dayIndex, vault sealfile.Vault, out *Copied) error {
 	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}
 	var intact []string
-	for _, p := range slices.Sorted(maps.Keys(n.Parts)) {
+	for _, p := range slices.Sorted(maps.Keys(index.Parts)) {
 		partDir, part, ok := strings.Cut(p, "/")
 		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
 			return fmt.Errorf("%q is not a part", p)

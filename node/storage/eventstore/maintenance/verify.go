@@ -30,7 +30,7 @@ type (
 var errManifest = errors.New("its manifest is not as the node signed it")
 
 // readManifest verifies the manifest of a day, and returns the digests of its parts by name.
-func readManifest(dir, day string, signed VerifyFunc) (map[string]string, error) {
+func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -40,7 +40,7 @@ func readManifest(dir, day string, signed VerifyFunc) (map[string]string, error)
 	}
 	text, rest, ok := bytes.Cut(b, []byte("signature "))
 	signature, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(rest)))
-	if !ok || err != nil || signed(text, signature) != nil || !bytes.HasPrefix(text, []byte(day+"\n")) {
+	if !ok || err != nil || verify(text, signature) != nil || !bytes.HasPrefix(text, []byte(day+"\n")) {
 		return nil, errManifest
 	}
 	out := map[string]string{}
@@ -54,7 +54,7 @@ func readManifest(dir, day string, signed VerifyFunc) (map[string]string, error)
 
 // Attest signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
 // has been damaged since is not signed again.
-func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, signed VerifyFunc) error {
+func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
 	days, err := Days(dir)
 	var errs []error
 	for _, day := range days {
@@ -64,7 +64,7 @@ func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, signe
 		if isStillWritten(day, now) {
 			continue
 		}
-		if err := attestDay(dir, day, sign, signed); err != nil {
+		if err := attestDay(dir, day, sign, verify); err != nil {
 			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, err))
 		}
 	}
@@ -76,8 +76,8 @@ func isStillWritten(day string, now time.Time) bool {
 	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
 }
 
-func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
-	known, err := readManifest(dir, day, signed)
+func attestDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
+	signedDigests, err := readManifest(dir, day, verify)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
 	}
 	digests := map[string]string{}
 	for _, p := range list {
-		digests[p] = known[p]
+		digests[p] = signedDigests[p]
 		if digests[p] != "" {
 			continue
 		}
@@ -102,7 +102,7 @@ func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
 			return err
 		}
 	}
-	if known != nil && maps.Equal(known, digests) {
+	if signedDigests != nil && maps.Equal(signedDigests, digests) {
 		return nil
 	}
 	text := []byte(day + "\n")
@@ -141,14 +141,14 @@ type Findings struct {
 }
 
 // Verify compares every part with the node's signed manifests. It changes nothing, and may run while the engine does.
-func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, err error) {
+func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, err error) {
 	days, err := Days(dir)
 	if err != nil {
 		return out, err
 	}
 	for _, day := range days {
 		out.Days++
-		known, err := readManifest(dir, day, signed)
+		signedDigests, err := readManifest(dir, day, verify)
 		if errors.Is(err, errManifest) {
 			out.Changed = append(out.Changed, day)
 			continue
@@ -165,7 +165,7 @@ func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, e
 				return out, ctx.Err()
 			}
 			path := filepath.Join(dayPath(dir, day), p)
-			if err := out.check(path, p, known[p]); err != nil {
+			if err := out.check(path, p, signedDigests[p]); err != nil {
 				// otherwise it was merged in the meantime
 				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) {
 					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
