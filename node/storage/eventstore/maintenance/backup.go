@@ -33,15 +33,16 @@ type Copied struct {
 	Parts int   `json:"parts"` // parts copied by this run
 	Had   int   `json:"had"`   // parts that were already present
 	Bytes int64 `json:"bytes"` // size of the copied parts
-	// days that were not fully restored, because the store may already have the events
+	// Skipped lists the days that were not fully restored, because the store may already have the events.
 	Skipped []string `json:"skipped,omitempty"`
-	// earlier backups of days, kept because they hold more than the store does
+	// Kept lists earlier backups of days that were kept, because they may hold events that the store no longer has.
 	Kept    []string `json:"kept,omitempty"`
 	Damaged []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
-// Backup copies the days of a storage to a directory, encrypted. name identifies the storage; the files of one storage
-// cannot be decrypted as those of another.
+// Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
+// engine, and engine is nil if that is not running. name identifies the storage; the files of one storage cannot be
+// decrypted as those of another.
 func Backup(ctx context.Context, dir, to, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
 	days, err := Days(dir)
 	for _, day := range days {
@@ -76,7 +77,8 @@ func backupDay(
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	// the old backup may be the only copy of events that the store has lost
+	// An old backup that is unreadable, or that the current day does not cover, is kept under another name. It may be
+	// the only copy of events that the store has lost.
 	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) {
 		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
 		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
@@ -91,7 +93,8 @@ func backupDay(
 	for p := range current.Parts {
 		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
 		wantedFiles = append(wantedFiles, file)
-		// Parts are immutable, and a file gets its final name only when it is complete.
+		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
+		// file gets its final name only when it is complete.
 		if info, err := os.Stat(filepath.Join(target,
 			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
 			current.Parts[p] = info.Size()

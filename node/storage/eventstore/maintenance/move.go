@@ -87,6 +87,8 @@ func (m *Move) Run(
 	return rows, nil
 }
 
+// moveDay moves one day in chunks of whole minutes, each with about chunkRows rows, and saves a checkpoint after each.
+// *dedupe applies only to the first chunk, which an earlier run may have moved in part.
 func (m *Move) moveDay(
 	ctx context.Context, class event.Class, name string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
 ) (rows uint64, err error) {

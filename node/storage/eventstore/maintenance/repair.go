@@ -42,6 +42,7 @@ func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (do
 	defer release()
 	days, err := Days(dir)
 	r := &repair{dir: dir, verify: verify, readBudget: maxRepairReadBytes}
+	// A crash for lack of space, memory or permissions does not mean that the named part is damaged.
 	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil &&
 		!resourceErrorPattern.MatchString(crashOutput) {
 		r.crashPart = m[1] + "/" + m[2]
@@ -81,13 +82,14 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 		}
 		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
 		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
-			// so that a missing part is quarantined like any other
+			// Create an empty directory, so that a missing part is quarantined like any other.
 			if err := os.MkdirAll(found.Path, 0o700); err != nil {
 				return err
 			}
 		}
 		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
-			// an earlier quarantined copy rarely exists
+			// A damaged index part moves the whole day to quarantine. Rename any earlier quarantined copy of the day
+			// first; usually there is none, so the error is ignored.
 			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
 		found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
@@ -106,6 +108,7 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 func (r *repair) rebuildPartList(day, partDir string) error {
 	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
+	// Return if the list is valid, or cannot be read for another reason. Only a missing or malformed list is rebuilt.
 	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, new([]string)) == nil {
 		return err
 	}
@@ -142,6 +145,9 @@ func (r *repair) check(day, part string) error {
 	return err
 }
 
+// inspect checks a part's size against its metadata. If the directory or a file was modified more than a second after
+// the metadata, inspect also checks the content, within the read budget. It compares a signed part with its digest, and
+// searches the modified files of an unsigned part for runs of zeros.
 func (r *repair) inspect(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
 	meta, err := readMetadata(path)
@@ -179,6 +185,7 @@ func (r *repair) inspect(day, part string) error {
 	r.readBudget -= size
 	// without a valid manifest the part counts as unsigned
 	if digests, _ := readManifest(r.dir, day, r.verify); digests[part] != "" {
+		// Only the error is needed, so the counts in Findings are discarded.
 		return new(Findings).check(path, part, digests[part])
 	}
 	for _, name := range modifiedLater {

@@ -28,6 +28,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 		return out, fmt.Errorf("read the backup: %w", err)
 	}
 	for _, e := range entries {
+		// An earlier backup of a day that Backup kept is named day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
 		index, err := readDayIndex(filepath.Join(from, e.Name()), name, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
@@ -40,7 +41,8 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
 			continue
 		}
-		// the day would have to be detached, and the engine drops events for a detached day
+		// A running engine cannot gain parts for an existing day. The day would have to be detached, and the engine
+		// drops events for a detached day.
 		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil {
 			out.Skipped = append(out.Skipped, day)
 			continue
@@ -135,7 +137,7 @@ func unpackDay(from, stagingDir, name, day string, index dayIndex, vault sealfil
 			out.Bytes = out.Bytes + size
 			continue
 		}
-		// a local failure, not damage in the backup
+		// A full disk or a failed removal is a local failure, not damage in the backup.
 		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
 			return errors.Join(err, removeErr)
 		}

@@ -38,6 +38,7 @@ func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error)
 	if err != nil {
 		return nil, err
 	}
+	// A manifest has a line with the day, a line "sm3 DIGEST PART" for each part, and then "signature BASE64".
 	text, rest, ok := bytes.Cut(b, []byte("signature "))
 	signature, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(rest)))
 	if !ok || err != nil || verify(text, signature) != nil || !bytes.HasPrefix(text, []byte(day+"\n")) {
@@ -166,7 +167,7 @@ func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, e
 			}
 			path := filepath.Join(dayPath(dir, day), p)
 			if err := out.check(path, p, signedDigests[p]); err != nil {
-				// otherwise it was merged in the meantime
+				// A part that is no longer listed was merged in the meantime, and is not damaged.
 				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) {
 					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
 				}
@@ -214,7 +215,7 @@ func newDamage(day, part, path string, cause error) Damage {
 type Engine interface {
 	Detach(ctx context.Context, day string) error
 	Attach(ctx context.Context, day string) error
-	// Snapshot creates a snapshot of a day and returns its directory. Forget removes the snapshot.
+	// Snapshot creates a snapshot of a day and returns its directory. DeleteSnapshot removes the snapshot.
 	Snapshot(ctx context.Context, day string) (string, error)
 	DeleteSnapshot(ctx context.Context, snapshot string) error
 }
