@@ -40,14 +40,14 @@ type expectation struct {
 }
 
 // lacks reports whether an hour may lack acknowledged events.
-func (e expectation) lacks(found hourCounts, total uint64, hour string) bool {
-	return total < e.total || found[hour] < e.hours[hour].Acknowledged
+func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) bool {
+	return foundTotal < e.total || found[hour] < e.hours[hour].Acknowledged
 }
 
 // isRetained reports whether an hour is still within the retention period, so that its events should exist.
 func (r *round) isRetained(hour string) bool {
-	for _, one := range r.all {
-		if hour < one.pool.ExpiredBefore() {
+	for _, rep := range r.all {
+		if hour < rep.pool.ExpiredBefore() {
 			return false
 		}
 	}
@@ -55,11 +55,11 @@ func (r *round) isRetained(hour string) bool {
 }
 
 // count makes a copy's newest rows visible, and counts a span there.
-func (r *round) count(ctx context.Context, one *replica, span victorialogs.Span) (hourCounts, error) {
-	if err := one.store.Flush(ctx, r.class); err != nil {
+func (r *round) count(ctx context.Context, rep *replica, span victorialogs.Span) (hourCounts, error) {
+	if err := rep.store.Flush(ctx, r.class); err != nil {
 		return nil, err
 	}
-	return one.store.CountByHour(ctx, span)
+	return rep.store.CountByHour(ctx, span)
 }
 
 func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*replica]hourCounts, error) {
@@ -101,7 +101,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 	}
 	// A copy that was refilled first may lack events that the other has received since.
 	for pass := 1; ; pass++ {
-		copied, err := r.equalizeCopies(ctx, span, found)
+		copied, err := r.equalizeReplicas(ctx, span, found)
 		if err != nil {
 			return nil, err
 		}
@@ -112,7 +112,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 			return nil, errors.New("the storage nodes do not keep the events that are sent again")
 		}
 	}
-	return highestCounts(found), r.suspectShortCopies(want, found)
+	return highestCounts(found), r.markShortReplicasSuspect(want, found)
 }
 
 // refill sends target the acknowledged events that it lacks, first from the other copy and then from the journal.
@@ -144,8 +144,8 @@ func (r *round) refill(
 	return err
 }
 
-// equalizeCopies fills each hour of a suspect target in which the other copy has more events.
-func (r *round) equalizeCopies(
+// equalizeReplicas fills each hour of a suspect target in which the other copy has more events.
+func (r *round) equalizeReplicas(
 	ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts,
 ) (copied uint64, err error) {
 	for _, target := range r.targets {
@@ -192,9 +192,9 @@ func (r *round) copyHours(
 	return copied, err
 }
 
-// suspectShortCopies marks each trusted target that has fewer events than it had, or than the other copy has. The next
+// markShortReplicasSuspect marks each trusted target that has fewer events than it had, or than the other copy has. The next
 // round refills it.
-func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCounts) error {
+func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]hourCounts) error {
 	known := highestCounts(found)
 	for hour, counted := range want.hours {
 		known[hour] = max(known[hour], counted.Found)
@@ -240,9 +240,9 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	return others, nil
 }
 
-// compareOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover
+// checkOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover
 // those events too.
-func (r *round) compareOtherNodes(ctx context.Context, others otherNodes) error {
+func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
 	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
 		return context.Cause(ctx)
 	}
@@ -281,5 +281,5 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 			}
 		}
 	}
-	return r.suspectShortCopies(expectation{}, found)
+	return r.markShortReplicasSuspect(expectation{}, found)
 }

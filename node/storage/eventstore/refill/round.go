@@ -48,19 +48,19 @@ type round struct {
 func (c *checker) newRound() *round {
 	r := &round{checker: c}
 	for i, store := range c.Store.Copies {
-		one := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
-		one.suspicion = one.pool.Suspicion()
-		r.all = append(r.all, one)
-		if err := one.pool.Unreachable(); err != nil {
+		rep := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
+		rep.suspicion = rep.pool.Suspicion()
+		r.all = append(r.all, rep)
+		if err := rep.pool.Unreachable(); err != nil {
 			r.excluded = err
 			continue
 		}
-		r.sources = append(r.sources, one)
+		r.sources = append(r.sources, rep)
 		if c.Pump.Progress(i, c.class).Behind {
 			r.excluded = errUnsettled
 			continue
 		}
-		r.targets = append(r.targets, one)
+		r.targets = append(r.targets, rep)
 	}
 	return r
 }
@@ -68,14 +68,14 @@ func (c *checker) newRound() *round {
 // stateKey summarizes the copies and members. When it changes, a failed round is worth retrying.
 func (r *round) stateKey() string {
 	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
-	for _, one := range r.targets {
-		text += one.suspicion + r.Store.Router(r.class).ReportedBy(one.index)
+	for _, rep := range r.targets {
+		text += rep.suspicion + r.Store.Router(r.class).ReportedBy(rep.index)
 	}
 	return text
 }
 
 func (r *round) hasSuspect() bool {
-	return slices.ContainsFunc(r.targets, func(one *replica) bool { return one.suspicion != "" })
+	return slices.ContainsFunc(r.targets, func(rep *replica) bool { return rep.suspicion != "" })
 }
 
 // run counts, refills suspect copies, and records the result.
@@ -102,15 +102,15 @@ func (r *round) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, one := range r.sources {
-		if one.pool.Suspicion() != one.suspicion {
+	for _, rep := range r.sources {
+		if rep.pool.Suspicion() != rep.suspicion {
 			return errStartOver
 		}
 	}
 	if err := r.commit(record); err != nil {
 		return err
 	}
-	if err := r.compareOtherNodes(ctx, others); err != nil {
+	if err := r.checkOtherNodes(ctx, others); err != nil {
 		return err
 	}
 	if err := r.clearSuspects(ctx); err != nil {
@@ -169,8 +169,8 @@ func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[str
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
 	last := record.Mark
-	for _, one := range r.all {
-		record.ExpiredBefore = max(record.ExpiredBefore, one.pool.ExpiredBefore())
+	for _, rep := range r.all {
+		record.ExpiredBefore = max(record.ExpiredBefore, rep.pool.ExpiredBefore())
 	}
 	span := func(first, next uint64) victorialogs.Span {
 		return victorialogs.Span{Class: r.class, Node: r.Node, First: first, Next: next}
@@ -196,12 +196,12 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {
-		was := r.state.Record.Days[hour]
-		is := record.Days[hour]
-		lacked := was.Acknowledged - was.Found
-		lacks := is.Acknowledged - is.Found
-		if lacks > lacked && !record.Expired(hour, record.Mark.At) {
-			lost = append(lost, counts.Gap{Day: hour, Acknowledged: is.Acknowledged - lacked, Found: is.Found})
+		before := r.state.Record.Days[hour]
+		after := record.Days[hour]
+		missingBefore := before.Acknowledged - before.Found
+		missingNow := after.Acknowledged - after.Found
+		if missingNow > missingBefore && !record.Expired(hour, record.Mark.At) {
+			lost = append(lost, counts.Gap{Day: hour, Acknowledged: after.Acknowledged - missingBefore, Found: after.Found})
 		}
 	}
 	if len(lost) > 0 {
