@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	// maxCopyPasses allows for two copies that each have events which the other lacks, and for a last pass that finds
-	// nothing to do.
+	// maxCopyPasses limits the passes that copy events between the two replicas. It allows for each replica having
+	// events that the other lacks, and for a last pass that finds nothing to do.
 	maxCopyPasses = 3
-	// deliveryGrace is the time that another node has to deliver to one copy the events that it has delivered to the
+	// deliveryGrace is the time that another node has to deliver to one replica the events that it has delivered to the
 	// other.
 	deliveryGrace = 3 * time.Second
 )
@@ -32,14 +32,16 @@ func (h hourCounts) sum() (total uint64) {
 	return total
 }
 
-// expectation is the expected number of events in a span: a total if the span was never counted, and otherwise a number
-// for each hour.
+// expectation is the expected number of events in a span of sequence numbers. For new events, only the total that the
+// store acknowledged is known. For events that were counted before, hours holds the recorded counts of each hour;
+// counts.Day is used for hours too. The zero value expects nothing.
 type expectation struct {
 	total uint64
 	hours map[string]counts.Day
 }
 
-// lacks reports whether an hour may lack acknowledged events.
+// lacks reports whether an hour may lack acknowledged events. foundTotal is the sum of found. If it is below the
+// expected total, any hour may be the short one.
 func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) bool {
 	return foundTotal < e.total || found[hour] < e.hours[hour].Acknowledged
 }
@@ -54,7 +56,7 @@ func (r *round) isRetained(hour string) bool {
 	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
-// count makes a copy's newest rows visible, and counts a span there.
+// count makes a replica's newest rows visible, and counts a span there.
 func (r *round) count(ctx context.Context, rep *replica, span victorialogs.Span) (hourCounts, error) {
 	if err := rep.store.Flush(ctx, r.class); err != nil {
 		return nil, err
@@ -85,7 +87,9 @@ func highestCounts(found map[*replica]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile refills a span in the suspect targets, and returns the highest resulting count of each hour.
+// reconcile refills a span in the suspect targets, and returns the highest resulting count of each hour. Sources are
+// the reachable replicas, and targets are the sources that are not behind the journal. A target with an empty suspicion
+// is trusted and is not refilled.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
@@ -99,7 +103,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 			return nil, err
 		}
 	}
-	// A copy that was refilled first may lack events that the other has received since.
+	// A replica that was refilled first may lack events that the other has received since.
 	for pass := 1; ; pass++ {
 		copied, err := r.equalizeReplicas(ctx, span, found)
 		if err != nil {
@@ -115,7 +119,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 	return highestCounts(found), r.markShortReplicasSuspect(want, found)
 }
 
-// refill sends target the acknowledged events that it lacks, first from the other copy and then from the journal.
+// refill sends target the acknowledged events that it lacks, first from the other replica and then from the journal.
 func (r *round) refill(
 	ctx context.Context,
 	target *replica,
@@ -144,7 +148,7 @@ func (r *round) refill(
 	return err
 }
 
-// equalizeReplicas fills each hour of a suspect target in which the other copy has more events.
+// equalizeReplicas fills each hour of a suspect target in which the other replica has more events.
 func (r *round) equalizeReplicas(
 	ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts,
 ) (copied uint64, err error) {
@@ -192,8 +196,8 @@ func (r *round) copyHours(
 	return copied, err
 }
 
-// markShortReplicasSuspect marks each trusted target that has fewer events than it had, or than the other copy has. The next
-// round refills it.
+// markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than it had, or than the other
+// replica has. It then returns errStartOver, and the next round refills the target.
 func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]hourCounts) error {
 	known := highestCounts(found)
 	for hour, counted := range want.hours {
@@ -240,8 +244,9 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	return others, nil
 }
 
-// checkOtherNodes fails if a target lacks events of another node that the other copy has. Searches at this node cover
-// those events too.
+// checkOtherNodes compares the replicas for the events that other nodes received, because searches at this node cover
+// those too. One member of the site (see ownsFormerNodes) refills the events of nodes that have left. Any other node
+// refills its own events, so a gap in them is only reported as an error.
 func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
 	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
 		return context.Cause(ctx)
@@ -260,7 +265,8 @@ func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
 	return result
 }
 
-// compareOnly checks a span that another node has to refill.
+// compareOnly checks a span that another node has to refill. It returns an error while a suspect target lacks events
+// that the other replica has. Trusted targets are only compared by count, and become suspect if they are short.
 func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 	found, err := r.countSources(ctx, span)
 	if err != nil {

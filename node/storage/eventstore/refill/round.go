@@ -119,8 +119,8 @@ func (r *round) run(ctx context.Context) error {
 	return r.excluded
 }
 
-// awaitSettled returns a mark before which the pump sends nothing more to any target. The mark covers all events that a
-// suspect copy has accepted, and may have lost.
+// awaitSettled returns a mark before which the pump sends nothing more to any target, because those events are settled
+// (on the target's disks). The mark covers all events that a suspect copy has accepted, and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var delivered uint64
 	for _, target := range r.targets {
@@ -130,6 +130,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	}
 	last := r.state.Record.Mark
 	_, stored := r.Pump.Settled(r.class)
+	// A count below the recorded one means that the journal was replaced, so the last mark does not apply to it.
 	newJournal := stored < last.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
@@ -165,7 +166,8 @@ func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[str
 	return c(first, next)
 }
 
-// countOwnEvents returns the record as it is after the refill.
+// countOwnEvents counts and refills the events that this node received: those since the last mark and, in a full round,
+// all earlier ones. It returns the updated record.
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
 	last := record.Mark
@@ -177,6 +179,7 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	}
 	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
+		// The expected total is known only for the exact span between the two marks.
 		if first == last.Next && next == mark.Next && mark.Stored > last.Stored {
 			want.total = mark.Stored - last.Stored
 		}
@@ -191,8 +194,8 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	return record, err
 }
 
-// commit reports new losses and saves the record. While a copy cannot be read, nothing counts as lost: that copy may
-// have it.
+// commit reports new losses and saves the record. While a copy cannot be read, no event counts as lost, because that
+// copy may have it.
 func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {

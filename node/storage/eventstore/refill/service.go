@@ -147,6 +147,8 @@ func (c *checker) run(ctx context.Context) {
 			retry.Reset()
 		}
 		r.full = requested || c.isRecountDue()
+		// A requested round runs at once. Any other waits for the retry delay, and needs a reason: a recount or count
+		// that is due, an earlier failure, or a suspect copy.
 		if !requested && (time.Now().Before(retryAt) || !r.full && !failed && !r.hasSuspect() && !c.isCountDue()) {
 			continue
 		}
