@@ -19,14 +19,14 @@ func (j *Journal) Commit(ctx context.Context) error {
 		if j.flushErr != nil {
 			return j.flushErr
 		}
-		r := j.flushDone
-		if r == nil {
+		flushDone := j.flushDone
+		if flushDone == nil {
 			j.flush()
 			continue
 		}
 		j.mu.Unlock()
 		select {
-		case <-r:
+		case <-flushDone:
 		case <-ctx.Done():
 		}
 		j.mu.Lock()

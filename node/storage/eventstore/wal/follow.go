@@ -17,10 +17,10 @@ const followPollInterval = 100 * time.Millisecond
 // Follow passes the batches in dir to emit, like tail -f. It only reads the files, so a node may be writing to them. It
 // starts with the newest batches that together hold last events, continues until ctx ends, and then returns ctx's
 // error. If wait is false, it returns nil after the existing batches.
-func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool, emit func(*event.Batch) error) error {
-	f := &follower{dir: dir, emit: emit, p: batchCodec{sealer: key}}
+func Follow(ctx context.Context, dir string, sealer Sealer, tailEvents uint64, wait bool, emit func(*event.Batch) error) error {
+	f := &follower{dir: dir, emit: emit, codec: batchCodec{sealer: sealer}}
 	defer f.close()
-	if err := f.seekToLast(last); err != nil {
+	if err := f.seekToLast(tailEvents); err != nil {
 		return fmt.Errorf("follow the event journal: %w", err)
 	}
 	for {
@@ -41,10 +41,10 @@ func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool,
 }
 
 type follower struct {
-	dir  string
-	emit func(*event.Batch) error
-	p    batchCodec
-	b    event.Batch
+	dir   string
+	emit  func(*event.Batch) error
+	codec batchCodec
+	batch event.Batch
 
 	file   *os.File
 	first  uint64
@@ -71,14 +71,14 @@ func (f *follower) open(s *segment) error {
 }
 
 // seekToLast opens the segment that holds the start of the last events, and moves to the first of their batches.
-func (f *follower) seekToLast(last uint64) error {
+func (f *follower) seekToLast(remaining uint64) error {
 	list, err := listSegments(f.dir)
 	for i := len(list) - 1; i >= 0 && err == nil; i-- {
 		if err = f.open(list[i]); err != nil {
 			return err
 		}
 		var offsets []int64
-		var events []uint64
+		var eventCounts []uint64
 		r := segmentFile{f.file, f.first, list[i].size}
 		for at := int64(0); ; {
 			h, found, err := r.find(at)
@@ -90,14 +90,14 @@ func (f *follower) seekToLast(last uint64) error {
 			}
 			at = found + headerBytes + int64(h.size)
 			offsets = append(offsets, found)
-			events = append(events, h.events.Sum())
+			eventCounts = append(eventCounts, h.events.Sum())
 			f.offset = at
 		}
-		for ; len(offsets) > 0 && last > 0; offsets, events = offsets[:len(offsets)-1], events[:len(events)-1] {
+		for ; len(offsets) > 0 && remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
 			f.offset = offsets[len(offsets)-1]
-			last -= min(last, events[len(events)-1])
+			remaining -= min(remaining, eventCounts[len(eventCounts)-1])
 		}
-		if last == 0 {
+		if remaining == 0 {
 			return nil
 		}
 	}
@@ -130,8 +130,8 @@ func (f *follower) emitNext() error {
 			if err != nil {
 				break
 			}
-			f.b.Reset()
-			if err = f.p.unpack(r, f.offset, &h, &f.b); errors.Is(err, errDamaged) {
+			f.batch.Reset()
+			if err = f.codec.unpack(r, f.offset, &h, &f.batch); errors.Is(err, errDamaged) {
 				if next == nil {
 					return io.EOF // the record is still being written
 				}
@@ -141,7 +141,7 @@ func (f *follower) emitNext() error {
 			}
 			if err == nil {
 				f.offset += headerBytes + int64(h.size)
-				err = f.emit(&f.b)
+				err = f.emit(&f.batch)
 			}
 		}
 		if !errors.Is(err, io.EOF) || next == nil {

@@ -155,9 +155,9 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
 	}
-	p := j.codecs.Get().(*batchCodec)
-	defer j.codecs.Put(p)
-	h, err := p.pack(b)
+	codec := j.codecs.Get().(*batchCodec)
+	defer j.codecs.Put(codec)
+	h, err := codec.pack(b)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	}
 	h.first, h.before = j.next, j.total
 	wasAccepting := j.fullErr == nil
-	j.fullErr = j.write(&h, p.packed)
+	j.fullErr = j.write(&h, codec.packed)
 	if j.fullErr != nil {
 		if wasAccepting {
 			j.wake() // Run may be idle, and only Run polls for space freed on the disk

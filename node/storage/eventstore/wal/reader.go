@@ -44,7 +44,7 @@ type ReaderConfig struct {
 type Reader struct {
 	j     *Journal
 	cfg   ReaderConfig
-	p     batchCodec
+	codec batchCodec
 	mixed event.Batch // scratch space for a batch with several classes
 
 	file    *os.File
@@ -59,7 +59,7 @@ type Reader struct {
 
 // Reader returns a reader that resumes at the settled position saved under cfg.Name.
 func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
-	r := &Reader{j: j, cfg: cfg, p: batchCodec{sealer: j.cfg.Sealer}}
+	r := &Reader{j: j, cfg: cfg, codec: batchCodec{sealer: j.cfg.Sealer}}
 	found := false
 	if cfg.Name != "" {
 		b, err := os.ReadFile(r.path())
@@ -105,16 +105,16 @@ func readPositions(dir string) ([]Position, error) {
 	names, err := filepath.Glob(filepath.Join(dir, "*"+positionSuffix))
 	var list []Position
 	for _, name := range names {
-		var m Position
+		var pos Position
 		b, readErr := os.ReadFile(name)
 		if readErr == nil {
-			readErr = json.Unmarshal(b, &m)
+			readErr = json.Unmarshal(b, &pos)
 		}
 		if readErr != nil {
 			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew",
 				strings.TrimSuffix(filepath.Base(name), positionSuffix), readErr))
 		}
-		list = append(list, m)
+		list = append(list, pos)
 	}
 	return list, err
 }
@@ -174,7 +174,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		return nil, changed, err
 	}
 	file := segmentFile{r.file, r.segment, size}
-	found, at, err := file.find(r.offset)
+	record, at, err := file.find(r.offset)
 	if errors.Is(err, io.EOF) {
 		r.offset = size
 		return nil, nil, nil
@@ -182,27 +182,27 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	if err != nil {
 		return nil, nil, err
 	}
-	r.offset = at + headerBytes + int64(found.size)
-	if found.next() <= r.current.Next {
+	r.offset = at + headerBytes + int64(record.size)
+	if record.next() <= r.current.Next {
 		return nil, nil, nil // before the reader's position
 	}
-	if r.countSelected(found.events) == 0 {
-		r.advancePast(&found, false)
+	if r.countSelected(record.events) == 0 {
+		r.advancePast(&record, false)
 		return nil, nil, nil
 	}
 	into := b
-	if r.countSelected(found.events) < found.events.Sum() {
+	if r.countSelected(record.events) < record.events.Sum() {
 		into = &r.mixed
 		into.Reset()
 	}
-	if err := r.p.unpack(file, at, &found, into); err != nil {
+	if err := r.codec.unpack(file, at, &record, into); err != nil {
 		b.Reset()
 		if !errors.Is(err, errDamaged) {
 			return nil, nil, err
 		}
 		r.offset = at + 1 // the size in its header may be damaged too
 		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at,
-			"events", found.events.Sum())
+			"events", record.events.Sum())
 		return nil, nil, nil
 	}
 	if into != b {
@@ -214,7 +214,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 			}
 		}
 	}
-	return &found, nil, nil
+	return &record, nil, nil
 }
 
 // advancePast moves the reader past a record and counts the events missing before it.
@@ -349,7 +349,7 @@ type Reconciliation struct {
 
 // Reconcile returns the number of events in the reader's classes since the journal was created, and their outcomes. It
 // is safe to call from any goroutine.
-func (r *Reader) Reconcile() (taken uint64, b Reconciliation) {
+func (r *Reader) Reconcile() (taken uint64, outcomes Reconciliation) {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
 	s := r.settled

@@ -78,10 +78,10 @@ func (j *Journal) load() error {
 	}
 	slices.Reverse(j.segments)
 	positions, err := readPositions(j.cfg.Dir)
-	for _, m := range positions { // a reader may have consumed events that a power cut then erased
-		j.next = max(j.next, m.Next)
-		for c := range m.Before {
-			j.total[c] = max(j.total[c], m.Before[c])
+	for _, pos := range positions { // a reader may have consumed events that a power cut then erased
+		j.next = max(j.next, pos.Next)
+		for c := range pos.Before {
+			j.total[c] = max(j.total[c], pos.Before[c])
 		}
 	}
 	return err
@@ -126,14 +126,14 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 
 // recover scans the newest segment and returns the end of its last complete record.
 func (j *Journal) recover(r segmentFile) (end int64, err error) {
-	var p batchCodec
+	var codec batchCodec
 	for at := int64(0); ; {
 		var h header
 		h, at, err = r.find(at)
 		if err != nil {
 			break
 		}
-		if err = p.load(r, at, &h); errors.Is(err, errDamaged) {
+		if err = codec.load(r, at, &h); errors.Is(err, errDamaged) {
 			at++
 			continue
 		}

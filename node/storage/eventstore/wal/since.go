@@ -21,7 +21,7 @@ func (j *Journal) Next() uint64 {
 func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	end := j.Next()
 	list, err := listSegments(j.cfg.Dir)
-	f := &follower{p: batchCodec{sealer: j.cfg.Sealer}}
+	f := &follower{codec: batchCodec{sealer: j.cfg.Sealer}}
 	defer f.close()
 	for i := 0; i < len(list) && err == nil; i++ {
 		if i+1 < len(list) && list[i+1].first <= first {
@@ -51,14 +51,14 @@ func (f *follower) emitRange(r segmentFile, first, end uint64, emit func(*event.
 		if h.next() <= first {
 			continue
 		}
-		f.b.Reset()
-		if err := f.p.unpack(r, at, &h, &f.b); errors.Is(err, errDamaged) {
+		f.batch.Reset()
+		if err := f.codec.unpack(r, at, &h, &f.batch); errors.Is(err, errDamaged) {
 			continue
 		} else if err != nil {
 			return err
 		}
-		for i := range f.b.Len() {
-			f.b.Event(i, &e)
+		for i := range f.batch.Len() {
+			f.batch.Event(i, &e)
 			emit(&e)
 		}
 	}

@@ -68,7 +68,7 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 	defer f.Close()
 	fi.Files++
 	fi.Bytes += s.size
-	var p batchCodec
+	var codec batchCodec
 	r := segmentFile{f, s.first, s.size}
 	for at, validEnd := int64(0), int64(0); ctx.Err() == nil; {
 		var h header
@@ -77,7 +77,7 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 			return nil
 		}
 		if err == nil {
-			err = p.load(r, at, &h)
+			err = codec.load(r, at, &h)
 		}
 		if errors.Is(err, errDamaged) {
 			at++
