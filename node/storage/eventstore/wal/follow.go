@@ -15,7 +15,7 @@ import (
 const followPollInterval = 100 * time.Millisecond
 
 // Follow passes the batches in dir to emit, like tail -f. It only reads the files, so a node may be writing to them. It
-// starts with the newest batches that together hold last events, continues until ctx ends, and then returns ctx's
+// starts with the newest batches that together hold tailEvents events, continues until ctx ends, and then returns ctx's
 // error. If wait is false, it returns nil after the existing batches.
 func Follow(ctx context.Context, dir string, sealer Sealer, tailEvents uint64, wait bool, emit func(*event.Batch) error) error {
 	f := &follower{dir: dir, emit: emit, codec: batchCodec{sealer: sealer}}
@@ -40,6 +40,7 @@ func Follow(ctx context.Context, dir string, sealer Sealer, tailEvents uint64, w
 	}
 }
 
+// follower reads segment files directly, without a Journal. first is the first sequence number of the open segment.
 type follower struct {
 	dir   string
 	emit  func(*event.Batch) error
@@ -70,7 +71,7 @@ func (f *follower) open(s *segment) error {
 	return nil
 }
 
-// seekToLast opens the segment that holds the start of the last events, and moves to the first of their batches.
+// seekToLast moves to the oldest of the newest batches that together hold the given number of events.
 func (f *follower) seekToLast(remaining uint64) error {
 	list, err := listSegments(f.dir)
 	for i := len(list) - 1; i >= 0 && err == nil; i-- {
@@ -93,6 +94,7 @@ func (f *follower) seekToLast(remaining uint64) error {
 			eventCounts = append(eventCounts, h.events.Sum())
 			f.offset = at
 		}
+		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.
 		for ; len(offsets) > 0 && remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
 			f.offset = offsets[len(offsets)-1]
 			remaining -= min(remaining, eventCounts[len(eventCounts)-1])
@@ -135,6 +137,7 @@ func (f *follower) emitNext() error {
 				if next == nil {
 					return io.EOF // the record is still being written
 				}
+				// The segment is finished, so the record is damaged. Look for the next header.
 				f.offset++
 				err = nil
 				continue

@@ -97,6 +97,7 @@ func Open(cfg Config) (*Journal, error) {
 	if err := j.load(); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
+	// Sequence numbers start no lower than the current time in microseconds.
 	j.next = max(j.next+restartSequenceGap, uint64(time.Now().UnixMicro()))
 	j.flushed = j.next
 	return j, nil

@@ -140,6 +140,7 @@ func (r *Reader) countSelected(t Totals) uint64 {
 	return t.Sum()
 }
 
+// selects reports whether the reader delivers events of class c.
 func (r *Reader) selects(c event.Class) bool {
 	var one Totals
 	one[c] = 1
@@ -217,7 +218,8 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	return &record, nil, nil
 }
 
-// advancePast moves the reader past a record and counts the events missing before it.
+// advancePast moves the reader past a record and counts the events missing before it. returned is true if the record's
+// events go to the consumer, and false if the record is skipped because it has no selected events.
 func (r *Reader) advancePast(h *header, returned bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
@@ -244,10 +246,13 @@ func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) 
 	r.j.mu.Lock()
 	var next *segment
 	for _, s := range r.j.segments {
+		// With no file open, choose the last segment that starts at or before the reader's position, or else the
+		// oldest. With a file open, choose the first segment after it.
 		if r.file == nil && (next == nil || s.first <= r.current.Next) ||
 			r.file != nil && next == nil && s.first > r.segment {
 			next = s
 		}
+		// The open segment still has unread records.
 		if r.file != nil && s.first == r.segment && r.offset < s.size {
 			size = s.size
 			r.j.mu.Unlock()

@@ -100,6 +100,7 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 	for _, n := range h.before {
 		b = binary.LittleEndian.AppendUint64(b, n)
 	}
+	// b shares its memory with dst, so the result is not needed.
 	binary.LittleEndian.AppendUint32(b, headerChecksum(b, segment, offset))
 }
 
@@ -140,6 +141,8 @@ func (f segmentFile) find(offset int64) (h header, at int64, err error) {
 			return h, offset, nil
 		}
 	}
+	// No valid header is at offset, so search for the magic bytes. Windows overlap so that no header is split between
+	// two.
 	window := make([]byte, 256<<10)
 	for at = offset; at+headerBytes <= f.size; at += int64(len(window)) - headerBytes + 1 {
 		window = window[:min(int64(cap(window)), f.size-at)]

@@ -40,6 +40,7 @@ func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	return nil
 }
 
+// emitRange emits the events of the segment's intact batches that overlap the sequence numbers [first, end).
 func (f *follower) emitRange(r segmentFile, first, end uint64, emit func(*event.Event)) error {
 	var e event.Event
 	for offset := int64(0); ; {

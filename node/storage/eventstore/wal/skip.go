@@ -19,8 +19,8 @@ func (r *Reader) Overrun() bool {
 	return len(r.j.segments) > 0 && r.countSelected(r.settled.Before) < r.countSelected(r.j.segments[0].start)
 }
 
-// IsNearEviction reports whether the events after sequence fill more than half of the journal, so that the event will
-// soon be dropped.
+// IsNearEviction reports whether the segments after the given sequence number fill more than half of the journal, so
+// that the event with that number will soon be dropped.
 func (j *Journal) IsNearEviction(sequence uint64) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -86,6 +86,8 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 		if err != nil {
 			return err
 		}
+		// Events are missing if the header counts more earlier events than were read. The first batch of the oldest
+		// segment is exempt, because older segments are removed to free space.
 		if before := h.before.Sum(); before > *taken && !(oldest && validEnd == 0 && at == 0) {
 			fi.Damaged = append(fi.Damaged, Damage{
 				File:   filepath.Base(s.path),
