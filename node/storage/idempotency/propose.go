@@ -73,12 +73,12 @@ type Proposer struct {
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
-	request, ok := ctx.Value(callKey{}).(*call)
+	state, ok := ctx.Value(callKey{}).(*call)
 	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // a caller that sets an ID does its own retries
 		return p.Site.Propose(ctx, cmds...)
 	}
 	c := cmds[0]
-	id, number := request.next(c.Kind)
+	id, number := state.next(c.Kind)
 	c.ID, c.Flags = id, c.Flags|flagOnce
 	if slices.Contains(p.Preparing, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
@@ -92,7 +92,7 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	case isDuplicate(results[0]):
 		return nil, ErrDone
 	case results[0].Err != nil:
-		request.releaseNumber(c.Kind, number)
+		state.releaseNumber(c.Kind, number)
 	}
 	return results, err
 }
