@@ -45,6 +45,7 @@ func Call(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
 }
 
+// next returns the ID and the number of the call's next command of the given kind.
 func (c *call) next(kind uint16) (id [idSize]byte, number int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -88,6 +89,7 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 		results, err = p.resolveOutcome(ctx, c)
 	}
 	switch {
+	// The outcome is an error, which is returned below.
 	case err != nil:
 	case isDuplicate(results[0]):
 		return nil, ErrDone
@@ -110,6 +112,8 @@ func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledge
 	if err != nil {
 		return nil, ErrDone
 	}
+	// The stored result is ours only if it starts with the fingerprint of our command's body. Otherwise it belongs to
+	// another attempt, or was too large to store.
 	value, ours := bytes.CutPrefix(results[0].Value, bodyFingerprint(&c))
 	if !ours {
 		return nil, ErrDone

@@ -46,6 +46,7 @@ func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
 		specs[i].Table = guardedTable{s.Table}
+		// Trail builds a command's audit record. A duplicate gets none.
 		if s.Trail != nil {
 			specs[i].Trail = func(c *ledger.Command, answer ledger.Result) *ledger.Command {
 				if isDuplicate(answer) {
@@ -90,6 +91,7 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return value, nil
 }
 
+// table stores the IDs and results of executed commands.
 type table struct{}
 
 // Apply implements fsm.Table.
@@ -113,6 +115,7 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	)
 }
 
+// prune removes up to prunePerCommand of the oldest entries, if they exceed the retention or the entry limit.
 func prune(b *bbolt.Bucket, now time.Time) error {
 	for range prunePerCommand {
 		k, v := b.Cursor().Seek([]byte{prefixQueue}) // always found, because the newest entry is never pruned
