@@ -48,7 +48,7 @@ func (s *stream) push(it item) {
 
 // proposalResult is the outcome of one proposal.
 type proposalResult struct {
-	s       *stream
+	stream  *stream
 	answers []journal.Answer
 	err     error
 }
@@ -85,8 +85,8 @@ func (in *Intake) Run(ctx context.Context) error {
 		}
 		select {
 		case <-in.wake:
-		case l := <-r.results:
-			r.handleResult(l)
+		case result := <-r.results:
+			r.handleResult(result)
 		case <-overdue:
 			r.handleOverdue(time.Now())
 		case <-ctx.Done():
@@ -112,23 +112,23 @@ func (r *runner) resume() {
 	if r.cfg.Spool == nil {
 		return
 	}
-	for _, at := range r.cfg.Spool.takeRecovered() {
-		body, err := r.cfg.Spool.read(at)
+	for _, ref := range r.cfg.Spool.takeRecovered() {
+		body, err := r.cfg.Spool.read(ref)
 		var f *journal.Formed
 		if err == nil {
 			f, err = journal.DecodeFormed(body)
 		}
 		if err != nil {
-			r.cfg.Logger.Error("a batch on disk cannot be read", "records", at.records, "error", err)
+			r.cfg.Logger.Error("a batch on disk cannot be read", "records", ref.records, "error", err)
 			continue
 		}
 		s := r.stream(f.Class)
 		s.batches = append(s.batches, &batch{
-			ref:         &at,
+			ref:         &ref,
 			class:       f.Class,
 			process:     f.Process,
 			number:      f.Number,
-			records:     at.records,
+			records:     ref.records,
 			jobsSettled: true,
 		})
 	}
@@ -286,39 +286,39 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	s.since = time.Now()
 	r.proposalsInFlight++
 	go func() { // waited for by Run
-		l := proposalResult{s: s}
+		result := proposalResult{stream: s}
 		retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 		for {
-			l.answers, l.err = r.cfg.Append(ctx, bodies)
-			if l.err == nil || ctx.Err() != nil || r.cfg.Permanent(l.err) {
+			result.answers, result.err = r.cfg.Append(ctx, bodies)
+			if result.err == nil || ctx.Err() != nil || r.cfg.Permanent(result.err) {
 				break
 			}
-			r.recordStall(l.err)
+			r.recordStall(result.err)
 			retry.Wait(ctx)
 		}
-		r.results <- l
+		r.results <- result
 	}()
 }
 
 // recordStall stores the ledger's latest error, keeping the time of the first one.
 func (in *Intake) recordStall(err error) {
-	now := &Stall{Since: time.Now(), Err: err}
+	stall := &Stall{Since: time.Now(), Err: err}
 	if before := in.stall.Load(); before != nil {
-		now.Since = before.Since
+		stall.Since = before.Since
 	}
-	in.stall.Store(now)
+	in.stall.Store(stall)
 }
 
 // handleResult processes the ledger's answers to a proposal.
-func (r *runner) handleResult(l proposalResult) {
-	s := l.s
+func (r *runner) handleResult(result proposalResult) {
+	s := result.stream
 	r.proposalsInFlight--
 	inFlight := s.inFlight
 	s.inFlight, s.since = 0, time.Time{}
-	if l.err != nil {
-		if r.cfg.Permanent(l.err) {
+	if result.err != nil {
+		if r.cfg.Permanent(result.err) {
 			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
-				"records", s.batches[0].records, "error", l.err)
+				"records", s.batches[0].records, "error", result.err)
 			r.replaceWithPlaceholder(s, s.batches[0])
 		}
 		return // otherwise the node is stopping
@@ -327,15 +327,15 @@ func (r *runner) handleResult(l proposalResult) {
 	r.stall.Store(nil)
 	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
 	done := 0
-	for ; done < min(inFlight, len(l.answers)); done++ {
-		if l.answers[done].Verdict == journal.Early {
+	for ; done < min(inFlight, len(result.answers)); done++ {
+		if result.answers[done].Verdict == journal.Early {
 			break
 		}
 		r.completeBatch(s.batches[done], true)
 	}
 	s.batches = s.batches[done:]
 	if done == 0 {
-		r.fillMissingNumbers(s, l.answers[0].First)
+		r.fillMissingNumbers(s, result.answers[0].First)
 	}
 	if r.hasUnspooledList && r.proposalsInFlight == 0 {
 		r.recordUnspooled(r.unspooledBatches())
@@ -369,12 +369,12 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 
 // fillMissingNumbers inserts placeholders for the numbers from from up to the first batch. The spool that held those
 // batches was damaged or deleted.
-func (r *runner) fillMissingNumbers(s *stream, from uint64) {
+func (r *runner) fillMissingNumbers(s *stream, expected uint64) {
 	first := s.batches[0]
 	r.cfg.Logger.Error("earlier batches are lost: those after them go into the ledger",
-		"class", s.class.Word(), "missing", first.number-from)
+		"class", s.class.Word(), "missing", first.number-expected)
 	var missing []*batch
-	for n := from; n < first.number; n++ {
+	for n := expected; n < first.number; n++ {
 		missing = append(missing, r.placeholder(s.class, first.process, n, 0)) // its record count is unknown
 	}
 	s.batches = append(missing, s.batches...)

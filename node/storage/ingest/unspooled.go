@@ -45,7 +45,7 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the unspooled records file: %w", err)
 	}
-	x := &unspooledFile{file: f}
+	u := &unspooledFile{file: f}
 	b := make([]byte, 2*unspooledHalfBytes)
 	n, err := f.ReadAt(b, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -56,11 +56,11 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 		_, _ = f.WriteAt(b, 0)
 	}
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
-		if list, writes, ok := parseUnspooled(half); ok && writes > x.writes {
-			x.found, x.writes = list, writes
+		if list, writes, ok := parseUnspooled(half); ok && writes > u.writes {
+			u.found, u.writes = list, writes
 		}
 	}
-	return x, nil
+	return u, nil
 }
 
 // parseUnspooled decodes one half of the file. ok is false if that half was never written, or only partly.
