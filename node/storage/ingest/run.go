@@ -36,6 +36,7 @@ type stream struct {
 
 // push adds a waiting record. It allocates only when the backlog reaches a new maximum.
 func (s *stream) push(it item) {
+	// waiting has reached the end of buffer. Move it to the front, of a larger buffer if it fills at least half.
 	if len(s.waiting) == cap(s.waiting) {
 		if len(s.waiting) >= len(s.buffer)/2 {
 			s.buffer = make([]item, max(16, 2*len(s.buffer)))
@@ -156,6 +157,7 @@ func (r *runner) placeholder(class wire.Class, process journal.Process, number u
 	}
 }
 
+// stream returns the stream of a class. A new stream is inserted in order of urgency.
 func (r *runner) stream(class wire.Class) *stream {
 	at := len(r.streams)
 	for i, s := range r.streams {
@@ -190,6 +192,7 @@ func (r *runner) collect() {
 // formBatch makes a batch from the oldest waiting records.
 func (r *runner) formBatch(s *stream) {
 	if s.lost > 0 { // the placeholder for shed records precedes later records
+		// If the last batch is a placeholder of this process that is neither in flight nor spooled, add the loss to it.
 		if last := len(s.batches) - 1; last >= s.inFlight && s.batches[last].ref == nil && s.batches[last].lost > 0 &&
 			s.batches[last].process == r.process {
 			s.batches[last] = r.placeholder(s.class, r.process, s.batches[last].number, s.batches[last].lost+s.lost)
@@ -328,6 +331,7 @@ func (r *runner) handleResult(result proposalResult) {
 	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
 	done := 0
 	for ; done < min(inFlight, len(result.answers)); done++ {
+		// Early means that the ledger still lacks batches with lower numbers.
 		if result.answers[done].Verdict == journal.Early {
 			break
 		}
@@ -367,8 +371,8 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	b.records = 0
 }
 
-// fillMissingNumbers inserts placeholders for the numbers from from up to the first batch. The spool that held those
-// batches was damaged or deleted.
+// fillMissingNumbers inserts placeholders for the numbers from the one that the ledger expects up to the first batch.
+// The spool that held those batches was damaged or deleted.
 func (r *runner) fillMissingNumbers(s *stream, expected uint64) {
 	first := s.batches[0]
 	r.cfg.Logger.Error("earlier batches are lost: those after them go into the ledger",
@@ -417,6 +421,8 @@ func (r *runner) settleJobs(b *batch, committed bool) {
 
 // deadline returns when to call handleOverdue for an unanswered proposal.
 func (r *runner) deadline() (at time.Time, ok bool) {
+	// The deadline counts from the oldest proposal in flight. It is spoolAfter later if records are only in memory, and
+	// otherwise stalledAfter later, unless the stall is already reported.
 	needsSpool := false
 	for _, s := range r.streams {
 		if s.inFlight > 0 && (!ok || s.since.Before(at)) {

@@ -237,6 +237,7 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	var refs []spoolRef
 	seg := s.segments[s.number]
 	for _, b := range list {
+		// The margin of 64 bytes covers the frame's header and record count.
 		if s.bytes+int64(len(buf)+len(b.body))+64 > s.bytesMax {
 			break
 		}
@@ -311,6 +312,7 @@ func (s *Spool) read(r spoolRef) ([]byte, error) {
 	if checksum(b[frameHeaderBytes:]) != binary.BigEndian.Uint32(b[4:]) {
 		return nil, fmt.Errorf("%w: %s: checksum of the frame at %d", errDamaged, f.Name(), r.offset)
 	}
+	// The 4 bytes after the frame header are the record count.
 	return b[frameHeaderBytes+4:], nil
 }
 

@@ -14,9 +14,8 @@ import (
 
 // When the disk is too full for batches, their numbers and sizes are recorded in a preallocated file, whose two halves
 // are overwritten alternately. Reconciliation can then account for records that were only in memory when a process was
-// killed.
-//
-//	half = u32 CRC-32C of the rest ‖ u64 write counter ‖ u16 entries ‖ each: class u8 ‖ process 10 ‖ u64 number ‖ u32 records
+// killed. Each half has a 14-byte header (u32 CRC-32C of the rest, u64 write counter, u16 number of entries), followed
+// by the entries (u8 class, 10-byte process ID, u64 batch number, u32 records).
 
 const (
 	unspooledFileName   = "exposed"
