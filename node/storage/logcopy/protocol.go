@@ -52,17 +52,17 @@ func readFrame(r io.Reader, bodyMax uint32) (h header, body []byte, err error) {
 	if _, err := io.ReadFull(r, size[:]); err != nil {
 		return h, nil, err
 	}
-	n := binary.LittleEndian.Uint32(size[:])
-	m := binary.LittleEndian.Uint32(size[4:])
-	if n > headerBytesMax || m > bodyMax {
-		return h, nil, fmt.Errorf("a frame of %d and %d bytes is too large", n, m)
+	headerLen := binary.LittleEndian.Uint32(size[:])
+	bodyLen := binary.LittleEndian.Uint32(size[4:])
+	if headerLen > headerBytesMax || bodyLen > bodyMax {
+		return h, nil, fmt.Errorf("a frame of %d and %d bytes is too large", headerLen, bodyLen)
 	}
-	frame := make([]byte, n+m)
+	frame := make([]byte, headerLen+bodyLen)
 	if _, err := io.ReadFull(r, frame); err != nil {
 		return h, nil, err
 	}
-	err = json.Unmarshal(frame[:n], &h)
-	return h, frame[n:], err
+	err = json.Unmarshal(frame[:headerLen], &h)
+	return h, frame[headerLen:], err
 }
 
 // Serve handles requests from another node of the site until the connection or ctx ends. The link has already

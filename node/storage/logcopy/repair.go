@@ -71,9 +71,9 @@ func (s *Service) trim(ctx context.Context, files fileSizes) {
 	}
 	for _, p := range s.peersUp() {
 		s.mu.Lock()
-		has := maps.Clone(p.files)
+		peerFiles := maps.Clone(p.files)
 		s.mu.Unlock()
-		for name, size := range has {
+		for name, size := range peerFiles {
 			if !s.isExpired(name) && !s.isRedundant(p, name, size, files[name]) {
 				continue
 			}

@@ -86,19 +86,19 @@ func (s *Service) markAll() error {
 // findMissing returns the files that are longer on a peer than on this node, and records them as being restored.
 func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Lock()
-	has := maps.Clone(p.files) // read before the local list, so that the local list is not older
+	peerFiles := maps.Clone(p.files) // read before the local list, so that the local list is not older
 	s.mu.Unlock()
 	own, err := s.own.list()
 	if err != nil {
 		return nil // repair reports it
 	}
-	maps.DeleteFunc(has, func(name string, size int64) bool { return size <= own[name] || s.isExpired(name) })
+	maps.DeleteFunc(peerFiles, func(name string, size int64) bool { return size <= own[name] || s.isExpired(name) })
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for name := range has {
+	for name := range peerFiles {
 		s.restoring[name] = true
 	}
-	return has
+	return peerFiles
 }
 
 func (s *Service) fetchMissing(ctx context.Context) (err error) {

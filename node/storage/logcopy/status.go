@@ -34,9 +34,9 @@ func (s *Service) Status() Status {
 		UncopiedCommits: s.uncopiedCommits,
 	}
 	if s.reader != nil && len(s.peers) > 0 {
-		_, account := s.reader.Reconcile()
+		_, counts := s.reader.Reconcile()
 		st.Waiting = taken - min(taken, s.copied)
-		st.Uncopied = account.Missed
+		st.Uncopied = counts.Missed
 	}
 	switch {
 	case (len(s.restoring) > 0 || s.needsMarking) && s.restoreErr != nil:

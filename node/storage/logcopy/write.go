@@ -23,11 +23,11 @@ var errNoPeer = errors.New("no other node can be reached")
 // writer appends the journal's logs to this node's own files.
 type writer struct {
 	*Service
-	source  *wal.Reader
-	file    *pendingFile
-	begun   time.Time
-	at      wal.Position // journal position after the last record written
-	settled time.Time
+	source    *wal.Reader
+	file      *pendingFile
+	begun     time.Time
+	at        wal.Position // journal position after the last record written
+	settledAt time.Time
 }
 
 func (s *Service) write(ctx context.Context) {
@@ -81,11 +81,11 @@ func (w *writer) open() (err error) {
 	if err != nil {
 		return err
 	}
-	taken, account := w.source.Reconcile()
+	taken, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.reader == nil { // repair handles the files of an earlier run
-		w.setCopiedLocked(taken - account.Waiting)
+		w.setCopiedLocked(taken - counts.Waiting)
 	}
 	w.reader = w.source
 	return nil
@@ -107,7 +107,7 @@ func (w *writer) settle() error {
 	}
 	at := w.at
 	w.at = wal.Position{}
-	w.settled = time.Now()
+	w.settledAt = time.Now()
 	return w.source.Settle(at, 0, 0)
 }
 
@@ -153,7 +153,7 @@ func (w *writer) writeRecord(ctx context.Context) error {
 		return err
 	}
 	w.at = at
-	if time.Since(w.settled) < settleInterval {
+	if time.Since(w.settledAt) < settleInterval {
 		return nil
 	}
 	return w.settle()
@@ -203,18 +203,18 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 		s.mu.Unlock()
 		return false
 	}
-	t := *s.pending[0]
+	oldest := *s.pending[0]
 	finished := len(s.pending) > 1
 	s.mu.Unlock()
-	err := s.send(ctx, t.name, t.size)
+	err := s.send(ctx, oldest.name, oldest.size)
 	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
 		return false
 	} else if deleted { // skip it, so that it does not block all later files
-		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", t.name, "error", err)
+		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", oldest.name, "error", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.setCopiedLocked(t.logs)
+	s.setCopiedLocked(oldest.logs)
 	if finished {
 		s.pending = s.pending[1:]
 	}
@@ -224,20 +224,20 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 // send ensures that a reachable peer has the first size bytes of a file. If one peer fails, it tries the next.
 func (s *Service) send(ctx context.Context, name string, size int64) error {
 	for ctx.Err() == nil {
-		p, has := s.bestHolder(name)
+		p, peerSize := s.bestHolder(name)
 		if p == nil {
 			return errNoPeer
 		}
-		if has >= size {
+		if peerSize >= size {
 			return nil
 		}
-		data, err := s.own.read(name, has, min(size-has, pieceBytes))
+		data, err := s.own.read(name, peerSize, min(size-peerSize, pieceBytes))
 		if err != nil {
 			return err
 		}
-		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data,
+		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: peerSize}, data,
 			func(answer header, _ []byte) error {
-				if answer.Size == has || answer.Size < 0 {
+				if answer.Size == peerSize || answer.Size < 0 {
 					return fmt.Errorf("the peer accepted no data for %s", name)
 				}
 				p.files[name], p.err = answer.Size, nil
