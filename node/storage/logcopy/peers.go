@@ -98,6 +98,7 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		notify(s.wakeShip)
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)
+		// Wait until the next listing is due, or until a failed call marks the peer as down.
 		for next := time.Now().Add(listInterval); task.Sleep(ctx, retryInterval) && s.isUp(p) &&
 			time.Now().Before(next); {
 			continue

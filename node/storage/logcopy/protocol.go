@@ -164,6 +164,7 @@ func (s *Service) call(
 		p.lastSeen = time.Now()
 		return nil
 	}
+	// Any failure marks the peer as down, except a refusal that concerns another node's files.
 	if !refused || h.Owner == s.cfg.Node {
 		p.up, p.err = false, err
 	}

@@ -45,6 +45,7 @@ func (s *Service) uncopied(files fileSizes) (names []string) {
 		return nil
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
+		// A peer that has not been asked yet is assumed to have the file.
 		held := slices.ContainsFunc(s.peers, func(p *peer) bool {
 			return (p.up || time.Since(p.lastSeen) < peerDownGracePeriod) && (p.files[name] >= files[name] || !p.tried)
 		})

@@ -248,6 +248,8 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 		if !task.Sleep(ctx, s.cfg.StoreFlushDelay) {
 			return ctx.Err()
 		}
+		// A generation changes when the engine restarts, which may have lost the inserted logs. A generation of 0 is
+		// not relied on either.
 		if slices.Contains(before[:], 0) || generations() != before {
 			s.setRestoring(true, done...)
 			return errors.New("the store's engine has started again")

@@ -21,7 +21,7 @@ const (
 	fileBytesDefault = 32 << 20
 	freeMinDefault   = 1536 << 20 // above the store's 1 GiB limit, so that the store has priority
 	fileAgeMax       = 24 * time.Hour
-	// the health check tolerates a missing copy this long, even if Config.Wait is shorter
+	// minCopyDeadline is how long the health check tolerates a missing copy, even if Config.CopyTimeout is shorter.
 	minCopyDeadline = 5 * time.Second
 	retryInterval   = 2 * time.Second
 	listInterval    = time.Minute
@@ -175,8 +175,8 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 // Commit returns nil once every log already appended to the journal is on the disks of this node and one other. It also
-// returns nil if the copy takes longer than Config.Wait. Once the copy is overdue, calls stop waiting until it has
-// caught up.
+// returns nil if the copy takes longer than Config.CopyTimeout. Once the copy is overdue, calls stop waiting until it
+// has caught up.
 func (s *Service) Commit(ctx context.Context) error {
 	s.mu.Lock()
 	alone := len(s.peers) == 0 || s.cfg.Disabled

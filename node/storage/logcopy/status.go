@@ -43,6 +43,7 @@ func (s *Service) Status() Status {
 		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreErr)
 	case len(s.restoring) > 0 || len(s.orphansLocked(s.peerNamesLocked())) > 0:
 		st.Problem = missing
+	// A node without peers makes no copies, so the remaining problems do not apply.
 	case len(s.peers) == 0:
 	case s.writeErr != nil:
 		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeErr)

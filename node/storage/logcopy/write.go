@@ -101,6 +101,7 @@ func (w *writer) close() {
 	w.source = nil
 }
 
+// settle acknowledges to the journal everything that has been written to files.
 func (w *writer) settle() error {
 	if w.at.Next == 0 {
 		return nil
@@ -159,6 +160,8 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	return w.settle()
 }
 
+// append adds a record to the current file, or to a new one if that is too large or too old. logs is the number of logs
+// in the journal up to the end of the record.
 func (w *writer) append(record []byte, logs uint64) error {
 	file := w.file
 	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAgeMax {
@@ -204,9 +207,11 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 		return false
 	}
 	oldest := *s.pending[0]
+	// A file is finished once a newer one exists.
 	finished := len(s.pending) > 1
 	s.mu.Unlock()
 	err := s.send(ctx, oldest.name, oldest.size)
+	// After an error the file is retried later, unless it is finished and has been deleted or truncated.
 	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
 		return false
 	} else if deleted { // skip it, so that it does not block all later files
