@@ -57,14 +57,14 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 
 func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error {
 	for _, item := range page {
-		p, r := s.decryptKey(item[0]), row(item[1])
-		last := max(t.log.Sequence(), binary.BigEndian.Uint64(r.encodeUint64()))
-		k := s.encryptKey(p)
-		if err := errors.Join(s.replace(t, p, k, t.items.Get(k), r), t.log.SetSequence(last)); err != nil {
+		key, r := s.decryptKey(item[0]), row(item[1])
+		lastChange := max(t.log.Sequence(), binary.BigEndian.Uint64(r.changeNumber()))
+		diskKey := s.encryptKey(key)
+		if err := errors.Join(s.replace(t, key, diskKey, t.items.Get(diskKey), r), t.log.SetSequence(lastChange)); err != nil {
 			return err
 		}
-		if r.live() && p.origin == s.cfg.Site {
-			own[p.collection]++
+		if r.live() && key.origin == s.cfg.Site {
+			own[key.collection]++
 		}
 	}
 	return nil

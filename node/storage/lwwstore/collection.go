@@ -47,9 +47,9 @@ type Collection[T any] struct {
 
 // NewCollection registers a collection with the store. Call it before the store runs; until then the collection has the
 // default options of an unknown one.
-func NewCollection[T any](s *Store, k Options) *Collection[T] {
-	s.optionsByName.Store(k.Name, k)
-	return &Collection[T]{s, k}
+func NewCollection[T any](s *Store, opts Options) *Collection[T] {
+	s.optionsByName.Store(opts.Name, opts)
+	return &Collection[T]{s, opts}
 }
 
 // Put writes one value of this site.
@@ -69,8 +69,8 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 		}
 		list = append(list, c.ownEntry(key, s2.Encode(nil, text)))
 	}
-	if v := c.store.evictor(c.opts.Name); v != nil {
-		return c.store.writeEvicting(v, list)
+	if ev := c.store.evictor(c.opts.Name); ev != nil {
+		return c.store.writeEvicting(ev, list)
 	}
 	return c.store.write(list, nil)
 }
@@ -91,8 +91,8 @@ func (c *Collection[T]) ForceDelete(key string) error {
 	return c.store.write([]entry{c.ownEntry(key, s2.Encode(nil, []byte("null"))), c.ownEntry(key, nil)}, nil)
 }
 
-func (c *Collection[T]) ownEntry(key string, packed []byte) entry {
-	return entry{itemKey: itemKey{c.opts.Name, c.store.cfg.Site, key}, replicateUp: c.opts.ReplicateUp, packed: packed}
+func (c *Collection[T]) ownEntry(key string, compressed []byte) entry {
+	return entry{itemKey: itemKey{c.opts.Name, c.store.cfg.Site, key}, replicateUp: c.opts.ReplicateUp, compressed: compressed}
 }
 
 // Get reads one value.
@@ -153,7 +153,7 @@ func (c *Collection[T]) decodeItem(e entry) Item[T] {
 		return it
 	}
 	var v *T
-	if text, err := s2.Decode(nil, e.packed); err != nil || json.Unmarshal(text, &v) != nil ||
+	if text, err := s2.Decode(nil, e.compressed); err != nil || json.Unmarshal(text, &v) != nil ||
 		e.origin != c.store.cfg.Site && !isEncodable(v) {
 		c.store.unreadable.Add(1)
 	} else if v != nil {

@@ -19,9 +19,9 @@ import (
 // guardedDB wraps the open file. If the file turns out to be damaged, it is replaced by an empty one, and the
 // transaction is retried there.
 type guardedDB struct {
-	db    *boltfile.DB
-	store *Store
-	ended sync.Once // triggered by damage or by Close
+	db      *boltfile.DB
+	store   *Store
+	endOnce sync.Once // triggered by damage or by Close
 }
 
 // View runs a read-only transaction.
@@ -50,7 +50,7 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 
 // Close closes the file, or its replacement if it has just been replaced.
 func (g *guardedDB) Close() error {
-	g.ended.Do(func() {})
+	g.endOnce.Do(func() {})
 	if current := g.store.file.Load().db; current != g {
 		return current.Close()
 	}
@@ -62,7 +62,7 @@ func (g *guardedDB) Close() error {
 func (g *guardedDB) successor(err error) *boltfile.DB {
 	s := g.store
 	if errors.Is(err, boltfile.ErrDamaged) {
-		g.ended.Do(func() {
+		g.endOnce.Do(func() {
 			s.inbound.cancelAll()
 			replaceErr := s.quarantine(err)
 			if replaceErr == nil {
@@ -128,20 +128,20 @@ func (s *inboundSessions) cancelAll() {
 func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := &s.inbound
-	all.mu.Lock()
-	if all.open == nil {
-		all.open = map[*context.CancelFunc]bool{}
+	sessions := &s.inbound
+	sessions.mu.Lock()
+	if sessions.open == nil {
+		sessions.open = map[*context.CancelFunc]bool{}
 	}
-	all.open[&cancel] = true
-	all.mu.Unlock()
+	sessions.open[&cancel] = true
+	sessions.mu.Unlock()
 	defer func() {
-		all.mu.Lock()
-		defer all.mu.Unlock()
-		if !all.open[&cancel] {
-			all.stale.Add(-1)
+		sessions.mu.Lock()
+		defer sessions.mu.Unlock()
+		if !sessions.open[&cancel] {
+			sessions.stale.Add(-1)
 		}
-		delete(all.open, &cancel)
+		delete(sessions.open, &cancel)
 	}()
 	return s.Serve(ctx, conn, peer)
 }
@@ -153,8 +153,8 @@ func (s *Store) LastPeerChange() (newest uint64) {
 	_ = s.view(func(t tables) { // an unreadable store counts as having received nothing
 		c := t.peers.Cursor()
 		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
-			if id := len(peerCursor{}.file); len(v) >= id+8 {
-				newest = max(newest, binary.BigEndian.Uint64(v[id:]))
+			if idLen := len(peerCursor{}.file); len(v) >= idLen+8 {
+				newest = max(newest, binary.BigEndian.Uint64(v[idLen:]))
 			}
 		}
 	})

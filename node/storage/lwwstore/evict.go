@@ -61,21 +61,21 @@ func (c *Collection[T]) Evict(limit int, priority func(Item[T]) Priority) {
 
 // Evicted counts the items that this node has chosen to evict.
 func (c *Collection[T]) Evicted() uint64 {
-	if v := c.store.evictor(c.opts.Name); v != nil {
-		return v.evicted.Load()
+	if ev := c.store.evictor(c.opts.Name); ev != nil {
+		return ev.evicted.Load()
 	}
 	return 0
 }
 
 func (s *Store) evictor(collection string) *evictor {
-	v, _ := s.evictors.Load(collection)
-	found, _ := v.(*evictor)
+	ev, _ := s.evictors.Load(collection)
+	found, _ := ev.(*evictor)
 	return found
 }
 
 // cutoff returns the time up to which the items of p's collection and origin are evicted; 0 if none are.
-func (s *Store) cutoff(t tables, p itemKey) int64 {
-	where := itemKey{cutoffCollection, p.origin, p.collection}
+func (s *Store) cutoff(t tables, key itemKey) int64 {
+	where := itemKey{cutoffCollection, key.origin, key.collection}
 	at, known := t.cutoffs[where]
 	if !known {
 		if r := row(t.items.Get(s.encryptKey(where))); r.live() {
@@ -86,9 +86,9 @@ func (s *Store) cutoff(t tables, p itemKey) int64 {
 	return at
 }
 
-func (s *Store) isEvicted(t tables, p itemKey, at int64) bool {
-	cutoff := s.cutoff(t, p)
-	return cutoff != 0 && at <= cutoff && p.collection != cutoffCollection
+func (s *Store) isEvicted(t tables, key itemKey, at int64) bool {
+	cutoff := s.cutoff(t, key)
+	return cutoff != 0 && at <= cutoff && key.collection != cutoffCollection
 }
 
 // candidate is a row that may be evicted.
@@ -113,7 +113,7 @@ func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 	return list, err
 }
 
-func (s *Store) priorityOf(v *evictor, c *candidate) Priority {
+func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 	if c.priority < 0 {
 		var e entry
 		err := s.view(func(t tables) {
@@ -123,21 +123,21 @@ func (s *Store) priorityOf(v *evictor, c *candidate) Priority {
 		})
 		c.priority = Referenced
 		if err == nil {
-			c.priority = v.priority(e)
+			c.priority = ev.priority(e)
 		}
 	}
 	return c.priority
 }
 
 // writeEvicting writes list in batches, and evicts between them.
-func (s *Store) writeEvicting(v *evictor, list []entry) (fullErr error) {
+func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
 	for part := range slices.Chunk(list, evictBatchSize) {
 		if err := s.write(part, nil); errors.Is(err, ErrFull) {
 			fullErr = err
 		} else if err != nil {
 			return err
 		}
-		if err := s.evict(v, time.Now()); err != nil {
+		if err := s.evict(ev, time.Now()); err != nil {
 			return err
 		}
 	}
@@ -145,58 +145,58 @@ func (s *Store) writeEvicting(v *evictor, list []entry) (fullErr error) {
 }
 
 // evict shrinks a collection that has reached its limit to three quarters of that limit.
-func (s *Store) evict(v *evictor, now time.Time) error {
-	if !v.mu.TryLock() { // another writer is already evicting
+func (s *Store) evict(ev *evictor, now time.Time) error {
+	if !ev.mu.TryLock() { // another writer is already evicting
 		return nil
 	}
-	defer v.mu.Unlock()
-	have := s.usage(v.opts.Name)
-	limit := Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
-	if have.Items < limit.Items && have.Bytes < limit.Bytes {
-		v.stuckAt = Usage{}
+	defer ev.mu.Unlock()
+	used := s.usage(ev.opts.Name)
+	limit := Usage{Items: ev.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
+	if used.Items < limit.Items && used.Bytes < limit.Bytes {
+		ev.stuckAt = Usage{}
 		return nil
 	}
-	if have.minus(v.stuckAt).within(limit, 1) {
+	if used.minus(ev.stuckAt).within(limit, 1) {
 		return nil
 	}
-	list, err := s.oldestFirst(v.opts.Name)
+	list, err := s.oldestFirst(ev.opts.Name)
 	if err != nil {
 		return err
 	}
-	for spared := Established; spared <= Referenced; spared++ {
-		left, n := have, 0
-		for i := 0; i < len(list) && (!left.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
-			if s.priorityOf(v, &list[i]) < spared {
-				left = left.minus(list[i].usage)
+	for minSpared := Established; minSpared <= Referenced; minSpared++ {
+		remaining, n := used, 0
+		for i := 0; i < len(list) && (!remaining.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
+			if s.priorityOf(ev, &list[i]) < minSpared {
+				remaining = remaining.minus(list[i].usage)
 				n = i + 1
 			}
 		}
 		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed.
-		freed := have.minus(left)
-		if n == 0 || !left.within(limit, 7) && (spared < Referenced || freed.within(limit, 1)) {
+		freed := used.minus(remaining)
+		if n == 0 || !remaining.within(limit, 7) && (minSpared < Referenced || freed.within(limit, 1)) {
 			continue
 		}
 		cutoff := list[n-1].at
 		for n < len(list) && list[n].at == cutoff {
 			n++
 		}
-		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(v, &c) < spared })
+		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(ev, &c) < minSpared })
 		if err := s.retimestamp(kept, cutoff+1, now); err != nil {
 			return err
 		}
-		v.stuckAt = Usage{}
-		v.evicted.Add(uint64(freed.Items))
+		ev.stuckAt = Usage{}
+		ev.evicted.Add(uint64(freed.Items))
 		return s.write([]entry{
 			{
-				itemKey:     itemKey{cutoffCollection, s.cfg.Site, v.opts.Name},
+				itemKey:     itemKey{cutoffCollection, s.cfg.Site, ev.opts.Name},
 				at:          cutoff,
-				replicateUp: v.opts.ReplicateUp,
-				packed:      s2.Encode(nil, []byte("true")),
+				replicateUp: ev.opts.ReplicateUp,
+				compressed:  s2.Encode(nil, []byte("true")),
 			},
 		},
 			nil)
 	}
-	v.stuckAt = have
+	ev.stuckAt = used
 	return nil
 }
 
@@ -236,14 +236,14 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 // renewReferenced keeps referenced items from expiring. Items in the last quarter of their TTL are reset to half of it.
 func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
-		v := value.(*evictor)
-		if v.opts.TTL == 0 {
+		ev := value.(*evictor)
+		if ev.opts.TTL == 0 {
 			return true
 		}
-		list, listErr := s.oldestFirst(v.opts.Name)
-		due := now.Add(-v.opts.TTL / 4 * 3).UnixNano()
-		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.priorityOf(v, &c) < Referenced })
-		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-v.opts.TTL/2).UnixNano(), now))
+		list, listErr := s.oldestFirst(ev.opts.Name)
+		due := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
+		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.priorityOf(ev, &c) < Referenced })
+		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-ev.opts.TTL/2).UnixNano(), now))
 		return true
 	})
 	return err

@@ -9,10 +9,10 @@ import (
 // isExpired reports whether an item of this site has outlived its TTL. Its age counts from the time of the write, which
 // is the same on all nodes however late they received it. Lower sites may have wrong clocks, so the age of their items
 // counts from arrival instead (see sweep).
-func (s *Store) isExpired(p itemKey, at int64) bool {
-	k, known := s.optionsByName.Load(p.collection)
-	return known && p.origin == s.cfg.Site && k.(Options).TTL > 0 &&
-		s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).TTL
+func (s *Store) isExpired(key itemKey, at int64) bool {
+	opts, known := s.optionsByName.Load(key.collection)
+	return known && key.origin == s.cfg.Site && opts.(Options).TTL > 0 &&
+		s.cfg.Clock.Age(time.Unix(0, at)) > opts.(Options).TTL
 }
 
 // sweep removes expired and evicted items, and the items of sites that are no longer below this one.
@@ -20,13 +20,13 @@ func (s *Store) sweep() error {
 	if err := s.renewReferenced(s.cfg.Clock.Now()); err != nil {
 		return err
 	}
-	return s.removeRows(nil, func(t tables, p itemKey, r row) bool {
-		ttl := s.optionsOf(p.collection).TTL
-		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
+	return s.removeRows(nil, func(t tables, key itemKey, r row) bool {
+		ttl := s.optionsOf(key.collection).TTL
+		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
 			ttl = fallbackTTL
 		}
-		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(p, r.at()) ||
-			s.isEvicted(t, p, r.at())
+		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(key, r.at()) ||
+			s.isEvicted(t, key, r.at())
 	})
 }
 
@@ -38,7 +38,7 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 		if e.collection == cutoffCollection && !done[e.itemKey] {
 			done[e.itemKey] = true
 			err = errors.Join(err, s.removeRows(itemKey{e.key, e.origin, ""}.bytes(),
-				func(t tables, p itemKey, r row) bool { return s.isEvicted(t, p, r.at()) }))
+				func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.at()) }))
 		}
 	}
 	return err
@@ -49,17 +49,17 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
 	remove := func(t tables) (done []entry, err error) {
-		for _, k := range page {
+		for _, diskKey := range page {
 			// recheck, because the row may have been rewritten
-			if r := row(t.items.Get(k)); r != nil && shouldRemove(t, parseItemKey(k), r) {
-				p := s.decryptKey(k)
-				if !bytes.Equal(s.encryptKey(p), k) { // its key cannot be decrypted
+			if r := row(t.items.Get(diskKey)); r != nil && shouldRemove(t, parseItemKey(diskKey), r) {
+				key := s.decryptKey(diskKey)
+				if !bytes.Equal(s.encryptKey(key), diskKey) { // its key cannot be decrypted
 					continue
 				}
 				if r.live() {
-					done = append(done, entry{itemKey: p, at: r.at()})
+					done = append(done, entry{itemKey: key, at: r.at()})
 				}
-				err = errors.Join(err, s.replace(t, p, k, r, nil))
+				err = errors.Join(err, s.replace(t, key, diskKey, r, nil))
 			}
 		}
 		return done, err
@@ -70,9 +70,9 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 		}
 		page = nil
 	}
-	walkErr := s.walkTables(prefix, func(t tables, k []byte, r row) {
-		if shouldRemove(t, parseItemKey(k), r) {
-			page = append(page, bytes.Clone(k))
+	walkErr := s.walkTables(prefix, func(t tables, diskKey []byte, r row) {
+		if shouldRemove(t, parseItemKey(diskKey), r) {
+			page = append(page, bytes.Clone(diskKey))
 		}
 	}, func() bool {
 		if len(page) >= pageRows {

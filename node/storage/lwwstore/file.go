@@ -20,10 +20,10 @@ import (
 
 // Buckets of the file.
 const (
-	bucketItems = "items" // collection 0 origin 0 encrypted key → row
-	bucketLog   = "log"   // change number → item key; each item appears once
-	bucketSums  = "sums"  // quota counter name → amount charged
-	bucketPeers = "peers" // site/node → its peerCursor; "self" → the ID of this file
+	bucketItems    = "items" // collection 0 origin 0 encrypted key → row
+	bucketLog      = "log"   // change number → item key; each item appears once
+	bucketCounters = "sums"  // quota counter name → amount charged
+	bucketPeers    = "peers" // site/node → its peerCursor; "self" → the ID of this file
 )
 
 // These limits bound one read transaction, so that no reader blocks the writer.
@@ -53,11 +53,11 @@ type row []byte
 
 const rowHeaderBytes = 29
 
-func (r row) encodeUint64() []byte { return r[:8] }
+func (r row) changeNumber() []byte { return r[:8] }
 func (r row) at() int64            { return int64(binary.BigEndian.Uint64(r[8:])) }
 func (r row) arrived() time.Time   { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
 func (r row) replicateUp() bool    { return r[24] == 1 }
-func (r row) weight() int          { return int(binary.BigEndian.Uint32(r[25:])) }
+func (r row) memorySize() int      { return int(binary.BigEndian.Uint32(r[25:])) }
 func (r row) live() bool           { return len(r) > rowHeaderBytes }
 
 func (k itemKey) bytes() []byte {
@@ -82,13 +82,13 @@ const (
 func (s *Store) encryptKey(p itemKey) []byte {
 	group := s.plainGroup()
 	if end := strings.IndexAny(p.key, separators); end >= 0 {
-		group = s.group(p.key[:end+1])
+		group = s.groupTag(p.key[:end+1])
 	}
 	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{p.collection, p.origin, ""}.bytes(), group...),
 		[]byte(p.key))
 }
 
-func (s *Store) group(prefix string) []byte {
+func (s *Store) groupTag(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
 
@@ -124,18 +124,18 @@ func (s *Store) create() error {
 		return fmt.Errorf("open %s: %w", s.cfg.Path, err)
 	}
 	f := &file{db: &guardedDB{db: db, store: s}}
-	known := false
+	hasID := false
 	err = db.View(func(tx *bbolt.Tx) error { // read first, because a node must be able to start on a full disk
 		if peers := tx.Bucket([]byte(bucketPeers)); peers != nil {
-			known = copy(f.id[:], peers.Get([]byte("self"))) > 0
+			hasID = copy(f.id[:], peers.Get([]byte("self"))) > 0
 			s.loadTotals(tablesOf(tx), &f.totals)
 		}
 		return nil
 	})
-	if !known {
+	if !hasID {
 		_, _ = rand.Read(f.id[:]) // never fails
 		err = db.Update(func(tx *bbolt.Tx) error {
-			for _, name := range []string{bucketItems, bucketLog, bucketSums, bucketPeers} {
+			for _, name := range []string{bucketItems, bucketLog, bucketCounters, bucketPeers} {
 				if _, err := tx.CreateBucketIfNotExists([]byte(name)); err != nil {
 					return err
 				}
@@ -163,7 +163,7 @@ func (s *Store) Close() error {
 
 // tables holds the buckets and state of one transaction.
 type tables struct {
-	items, log, sums, peers *bbolt.Bucket
+	items, log, counters, peers *bbolt.Bucket
 
 	cutoffs    map[itemKey]int64 // cache of the cutoffs read so far
 	bytesAdded *[2]int64         // bytes that the transaction adds to the totals
@@ -172,7 +172,7 @@ type tables struct {
 func tablesOf(tx *bbolt.Tx) tables {
 	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
 	return tables{
-		bucket(bucketItems), bucket(bucketLog), bucket(bucketSums),
+		bucket(bucketItems), bucket(bucketLog), bucket(bucketCounters),
 		bucket(bucketPeers),
 		map[itemKey]int64{},
 		new([2]int64),
@@ -227,35 +227,35 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
 	err = s.update(func(t tables) (done []entry, _ error) {
 		for _, e := range list {
-			k := s.encryptKey(e.itemKey)
-			old := row(t.items.Get(k))
-			ahead := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
+			diskKey := s.encryptKey(e.itemKey)
+			old := row(t.items.Get(diskKey))
+			inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
-			case e.collection == cutoffCollection && ahead:
+			case e.collection == cutoffCollection && inFuture:
 				// given its arrival time, this cutoff would evict everything
 				continue
-			case e.collection != cutoffCollection && (from == nil || ahead):
+			case e.collection != cutoffCollection && (from == nil || inFuture):
 				e.at = s.assignTimestamp(t, e.itemKey, old, now)
 			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
 			arrived := now
-			e.unchanged = old != nil && s.gainsProof(t, e, k, old)
+			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
 			if e.unchanged {
 				arrived = old.arrived()
-			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, k, old) {
+			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, diskKey, old) {
 				continue
 			}
-			next := t.nextChangeNumber(now)
-			r := s.encodeRow(e, k, next, arrived)
-			n, fitsQuota := s.newRelayInfo(t, e, k, r)
+			changeNumber := t.nextChangeNumber(now)
+			r := s.encodeRow(e, diskKey, changeNumber, arrived)
+			relay, fitsQuota := s.newRelayInfo(t, e, diskKey, r)
 			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
 				refused++
 				continue
 			}
-			if err := errors.Join(s.replace(t, e.itemKey, k, old, r), t.replaceRelayInfo(k, n),
-				t.log.SetSequence(next)); err != nil {
+			if err := errors.Join(s.replace(t, e.itemKey, diskKey, old, r), t.replaceRelayInfo(diskKey, relay),
+				t.log.SetSequence(changeNumber)); err != nil {
 				return nil, err
 			}
 			delete(t.cutoffs, e.itemKey)
@@ -271,9 +271,9 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 
 // assignTimestamp returns a timestamp for a write that is later than both the row it replaces and the cutoff. In an
 // evicting collection timestamps are unique, so that a cutoff can separate any two items.
-func (s *Store) assignTimestamp(t tables, p itemKey, old row, now time.Time) int64 {
-	at := max(now.UnixNano(), s.cutoff(t, p)+1)
-	if s.evictor(p.collection) != nil {
+func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) int64 {
+	at := max(now.UnixNano(), s.cutoff(t, key)+1)
+	if s.evictor(key.collection) != nil {
 		// a larger gap means that the clock was set back
 		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {
 			at = s.lastTimestamp + 1
@@ -288,24 +288,24 @@ func (s *Store) assignTimestamp(t tables, p itemKey, old row, now time.Time) int
 
 // isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
 func (s *Store) isNewer(e entry, k []byte, old row) bool {
-	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.packed, s.decodeRow(k, old).packed) > 0
+	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
 }
 
-func (s *Store) encodeRow(e entry, k []byte, n uint64, now time.Time) row {
-	r := binary.BigEndian.AppendUint64(encodeUint64(n), uint64(e.at))
-	r = append(binary.BigEndian.AppendUint64(r, uint64(now.UnixNano())), boolByte(e.replicateUp))
-	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.packed)))
+func (s *Store) encodeRow(e entry, k []byte, changeNumber uint64, arrived time.Time) row {
+	r := binary.BigEndian.AppendUint64(encodeUint64(changeNumber), uint64(e.at))
+	r = append(binary.BigEndian.AppendUint64(r, uint64(arrived.UnixNano())), boolByte(e.replicateUp))
+	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.compressed)))
 	if e.isTombstone() {
 		return r
 	}
-	return s.cfg.Sealer.Seal(r, e.packed, k)
+	return s.cfg.Sealer.Seal(r, e.compressed, k)
 }
 
 func (s *Store) decodeRow(k []byte, r row) entry {
 	e := entry{itemKey: s.decryptKey(k), at: r.at(), replicateUp: r.replicateUp()}
 	if r.live() {
 		var err error
-		e.packed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)
+		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)
 		if err != nil {
 			s.unreadable.Add(1) // treated as a tombstone, it loses to any intact copy with the same timestamp
 		}
@@ -313,36 +313,36 @@ func (s *Store) decodeRow(k []byte, r row) entry {
 	return e
 }
 
-func (t tables) sum(name []byte) int64 {
-	n, _ := binary.Varint(t.sums.Get(name))
+func (t tables) counter(name []byte) int64 {
+	n, _ := binary.Varint(t.counters.Get(name))
 	return n
 }
 
-func (t tables) add(name []byte, n int64) error {
-	n += t.sum(name)
+func (t tables) addToCounter(name []byte, n int64) error {
+	n += t.counter(name)
 	if n == 0 {
-		return t.sums.Delete(name)
+		return t.counters.Delete(name)
 	}
-	return t.sums.Put(name, binary.AppendVarint(nil, n))
+	return t.counters.Put(name, binary.AppendVarint(nil, n))
 }
 
-func (s *Store) replace(t tables, p itemKey, k []byte, old, r row) (err error) {
-	t.bytesAdded[s.totalsIndex(p.origin)] += usageOf(p, r).minus(usageOf(p, old)).Bytes
-	for _, c := range s.charges(p, old, r) {
-		err = errors.Join(err, t.add([]byte(c.sum), c.amount))
+func (s *Store) replace(t tables, key itemKey, diskKey []byte, old, r row) (err error) {
+	t.bytesAdded[s.totalsIndex(key.origin)] += usageOf(key, r).minus(usageOf(key, old)).Bytes
+	for _, c := range s.charges(key, old, r) {
+		err = errors.Join(err, t.addToCounter([]byte(c.counterKey), c.amount))
 	}
 	if old != nil {
-		err = errors.Join(err, t.log.Delete(old.encodeUint64()))
+		err = errors.Join(err, t.log.Delete(old.changeNumber()))
 	}
 	if r == nil {
-		return errors.Join(err, t.items.Delete(k), t.replaceRelayInfo(k, nil))
+		return errors.Join(err, t.items.Delete(diskKey), t.replaceRelayInfo(diskKey, nil))
 	}
-	return errors.Join(err, t.items.Put(k, r), t.log.Put(r.encodeUint64(), k))
+	return errors.Join(err, t.items.Put(diskKey, r), t.log.Put(r.changeNumber(), diskKey))
 }
 
-func (s *Store) get(p itemKey) (e entry, err error) {
+func (s *Store) get(key itemKey) (e entry, err error) {
 	err = s.view(func(t tables) {
-		k := s.encryptKey(p)
+		k := s.encryptKey(key)
 		if r := t.items.Get(k); r != nil {
 			e = s.decodeRow(k, r)
 		}
@@ -380,24 +380,24 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 
 // each yields the entries whose keys begin with p.key, in order. It collects and sorts the keys first, because
 // encrypted keys are not stored in order.
-func (s *Store) each(p itemKey, yield func(entry) bool) error {
-	prefix := itemKey{p.collection, p.origin, ""}.bytes()
-	if p.origin == "" {
-		prefix = prefix[:len(p.collection)+1]
-	} else if strings.ContainsAny(p.key, separators) {
-		prefix = s.encryptKey(p)[:len(prefix)+groupBytes]
+func (s *Store) each(query itemKey, yield func(entry) bool) error {
+	prefix := itemKey{query.collection, query.origin, ""}.bytes()
+	if query.origin == "" {
+		prefix = prefix[:len(query.collection)+1]
+	} else if strings.ContainsAny(query.key, separators) {
+		prefix = s.encryptKey(query)[:len(prefix)+groupBytes]
 	}
 	var found []itemKey
 	err := s.walk(prefix, func(k []byte, r row) {
-		if at := s.decryptKey(k); r.live() && strings.HasPrefix(at.key, p.key) {
-			found = append(found, at)
+		if key := s.decryptKey(k); r.live() && strings.HasPrefix(key.key, query.key) {
+			found = append(found, key)
 		}
 	}, func() bool { return true })
 	slices.SortFunc(found, func(a, b itemKey) int {
 		return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key))
 	})
-	for _, at := range found {
-		if e, err := s.get(at); err != nil || !yield(e) {
+	for _, key := range found {
+		if e, err := s.get(key); err != nil || !yield(e) {
 			return err
 		}
 	}
@@ -410,25 +410,25 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 	err = s.view(func(t tables) {
 		c := t.log.Cursor()
 		size := 0
-		weight := 0
-		at, k := c.Seek(encodeUint64(n + 1))
-		for rows := 0; at != nil && rows < pageRows && size < pageBytes && weight < ValueMax; rows++ {
+		memorySize := 0
+		logKey, k := c.Seek(encodeUint64(n + 1))
+		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
 			if r := row(t.items.Get(k)); !upward ||
 				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
-				list, size, weight = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r), weight+r.weight()
+				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r), memorySize+r.memorySize()
 			}
-			last = binary.BigEndian.Uint64(at)
-			at, k = c.Next()
+			last = binary.BigEndian.Uint64(logKey)
+			logKey, k = c.Next()
 		}
 	})
 	return list, last, err
 }
 
 // loadCursor sets m.number to the stored position for the peer's file, if there is one.
-func (s *Store) loadCursor(m *peerCursor) error {
+func (s *Store) loadCursor(cursor *peerCursor) error {
 	return s.view(func(t tables) {
-		if n, same := bytes.CutPrefix(t.peers.Get([]byte(m.peer)), m.file[:]); same {
-			m.number = binary.BigEndian.Uint64(n)
+		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.file[:]); same {
+			cursor.number = binary.BigEndian.Uint64(n)
 		}
 	})
 }

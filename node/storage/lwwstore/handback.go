@@ -35,8 +35,8 @@ func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest
 // HandedBack reports whether this file has received its site's items from the parent. It is false for a new or restored
 // file.
 func (s *Store) HandedBack() bool {
-	m := peerCursor{peer: handBackCursor}
-	return s.loadCursor(&m) == nil && m.number == 1
+	cursor := peerCursor{peer: handBackCursor}
+	return s.loadCursor(&cursor) == nil && cursor.number == 1
 }
 
 // IsEmpty reports whether the store has no items.
@@ -55,14 +55,14 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	if count > digestsMax {
 		return fmt.Errorf("%d digests: %w", count, errOversize)
 	}
-	held := make([]uint64, count)
-	if err := binary.Read(conn, binary.BigEndian, held); err != nil {
+	childDigests := make([]uint64, count)
+	if err := binary.Read(conn, binary.BigEndian, childDigests); err != nil {
 		return err
 	}
-	slices.Sort(held)
+	slices.Sort(childDigests)
 	var keys [][]byte
 	if err := s.walkUpwardItems(child, func(k []byte, digest uint64) {
-		if _, has := slices.BinarySearch(held, digest); !has {
+		if _, has := slices.BinarySearch(childDigests, digest); !has {
 			keys = append(keys, bytes.Clone(k))
 		}
 	}); err != nil {
@@ -71,15 +71,15 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	for {
 		var page []entry
 		err := s.view(func(t tables) {
-			for size, weight := 0,
-				0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && weight < ValueMax; keys = keys[1:] {
+			for size, memorySize := 0,
+				0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && memorySize < ValueMax; keys = keys[1:] {
 				r := row(t.items.Get(keys[0]))
 				if r == nil {
 					continue
 				}
 				// do not send an unreadable row as a tombstone
 				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() {
-					page, size, weight = append(page, e), size+len(keys[0])+len(r), weight+r.weight()
+					page, size, memorySize = append(page, e), size+len(keys[0])+len(r), memorySize+r.memorySize()
 				}
 			}
 		})
@@ -143,11 +143,11 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 // collection that replicates upward, and be unexpired. Its timestamp must not be so far in the future that later writes
 // would lose to it.
 func (s *Store) acceptsHandBack(e entry) bool {
-	kind := s.optionsOf(e.collection)
+	opts := s.optionsOf(e.collection)
 	age := time.Since(time.Unix(0, e.at))
-	if e.origin != s.cfg.Site || !kind.ReplicateUp || !e.replicateUp || age < -maxClockSkew {
+	if e.origin != s.cfg.Site || !opts.ReplicateUp || !e.replicateUp || age < -maxClockSkew {
 		s.refuse(e.itemKey, "is not for the parent to hand back")
 		return false
 	}
-	return kind.TTL == 0 || s.cfg.Clock.Age(time.Unix(0, e.at)) < kind.TTL
+	return opts.TTL == 0 || s.cfg.Clock.Age(time.Unix(0, e.at)) < opts.TTL
 }

@@ -23,9 +23,9 @@ const signatureProbe = math.MaxUint64
 // digest hashes the entry as its origin wrote it. It uses the original timestamp, because a site above may have lowered
 // e.at.
 func (e entry) digest() [32]byte {
-	p := e.bytes()
-	return gmcrypto.SM3(encodeUint64(uint64(len(p))), p, encodeUint64(uint64(max(e.at, e.signedAt))),
-		[]byte{boolByte(e.replicateUp)}, e.packed)
+	key := e.bytes()
+	return gmcrypto.SM3(encodeUint64(uint64(len(key))), key, encodeUint64(uint64(max(e.at, e.signedAt))),
+		[]byte{boolByte(e.replicateUp)}, e.compressed)
 }
 
 // sign attaches proofs to entries for another site, and returns the certificate chains to send with them.
@@ -99,24 +99,24 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 
 // readProofs fills in the proofs of a page, and returns its chains.
 func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
-	next := func(n int) []byte {
+	readBytes := func(n int) []byte {
 		b := make([]byte, n)
 		if err == nil {
 			_, err = io.ReadFull(r, b)
 		}
 		return b
 	}
-	for range binary.BigEndian.Uint16(next(2)) {
-		size := int(binary.BigEndian.Uint16(next(2)))
+	for range binary.BigEndian.Uint16(readBytes(2)) {
+		size := int(binary.BigEndian.Uint16(readBytes(2)))
 		if len(chains) == len(list) || size > wire.ProofChainBytesMax {
 			return nil, fmt.Errorf("chain %d of a page: %w", len(chains)+1, errOversize)
 		}
-		chains = append(chains, next(size))
+		chains = append(chains, readBytes(size))
 	}
 	for i := range list {
-		if size := int(next(1)[0]); size > 0 {
-			list[i].signedAt = int64(binary.BigEndian.Uint64(next(8)))
-			list[i].proof = next(size)
+		if size := int(readBytes(1)[0]); size > 0 {
+			list[i].signedAt = int64(binary.BigEndian.Uint64(readBytes(8)))
+			list[i].proof = readBytes(size)
 		}
 	}
 	return chains, err
@@ -127,6 +127,6 @@ func (s *Store) gainsProof(t tables, e entry, k []byte, old row) bool {
 	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.at() {
 		return false
 	}
-	held := s.decodeRowWithProof(t, k, old)
-	return held.proof == nil && bytes.Equal(held.packed, e.packed)
+	stored := s.decodeRowWithProof(t, k, old)
+	return stored.proof == nil && bytes.Equal(stored.compressed, e.compressed)
 }

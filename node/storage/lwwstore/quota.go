@@ -18,55 +18,55 @@ const (
 
 // charge is a change to a quota counter. A limit of 0 means unlimited.
 type charge struct {
-	sum           string
+	counterKey    string
 	amount, limit int64
 }
 
-func chargedBytes(p itemKey, r row) int64 {
+func chargedBytes(key itemKey, r row) int64 {
 	if r == nil {
 		return 0
 	}
-	return int64(max(len(r), r.weight()) + 2*len(p.bytes()))
+	return int64(max(len(r), r.memorySize()) + 2*len(key.bytes()))
 }
 
 // charges returns the counter changes for replacing the row old with r. Either may be nil.
-func (s *Store) charges(p itemKey, old, r row) []charge {
-	origin, here, collection := string(p.origin), string(s.cfg.Site),
-		string(itemKey{p.collection, p.origin, ""}.bytes())
-	size := chargedBytes(p, r) - chargedBytes(p, old)
+func (s *Store) charges(key itemKey, old, r row) []charge {
+	origin, localSite, collectionKey := string(key.origin), string(s.cfg.Site),
+		string(itemKey{key.collection, key.origin, ""}.bytes())
+	bytesAdded := chargedBytes(key, r) - chargedBytes(key, old)
 	quota := int64(lowerSiteQuotaBytes)
-	digits := countyDigits
-	if origin == here {
+	groupDigits := countyDigits
+	if origin == localSite {
 		quota = ownQuotaBytes
 	}
 	list := []charge{
-		{origin, size, quota},
-		{collection + "bytes", size, quota / 4 * 3}, // a full collection leaves space for the others
+		{origin, bytesAdded, quota},
+		{collectionKey + "bytes", bytesAdded, quota / 4 * 3}, // a full collection leaves space for the others
 		{
-			collection,
+			collectionKey,
 			int64(boolByte(r.live())) - int64(boolByte(old.live())),
-			int64(s.optionsOf(p.collection).MaxKeysPerOrigin),
+			int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
 		},
 	}
-	if strings.HasPrefix(origin, here) { // a county gives each of its own children a separate quota
-		digits = len(here) + 2
+	if strings.HasPrefix(origin, localSite) { // a county gives each of its own children a separate quota
+		groupDigits = len(localSite) + 2
 	}
-	if len(origin) > digits {
-		list = append(list, charge{"within " + origin[:digits], size, withinCountyQuotaBytes})
+	if len(origin) > groupDigits {
+		list = append(list, charge{"within " + origin[:groupDigits], bytesAdded, withinCountyQuotaBytes})
 	}
 	return list
 }
 
-func (s *Store) fitsQuotas(t tables, p itemKey, old, r row) bool {
-	return !slices.ContainsFunc(s.charges(p, old, r), func(c charge) bool {
-		return c.amount > 0 && c.limit > 0 && t.sum([]byte(c.sum))+c.amount > c.limit
+func (s *Store) fitsQuotas(t tables, key itemKey, old, r row) bool {
+	return !slices.ContainsFunc(s.charges(key, old, r), func(c charge) bool {
+		return c.amount > 0 && c.limit > 0 && t.counter([]byte(c.counterKey))+c.amount > c.limit
 	})
 }
 
 // estimateMemory estimates the size of a decoded value, as watchers hold it in memory. That is its uncompressed length,
 // except for a list of {} or null, where each element becomes a whole struct.
-func estimateMemory(packed []byte) int {
-	text, _ := s2.Decode(nil, packed) // empty for a tombstone or an undecodable value
+func estimateMemory(compressed []byte) int {
+	text, _ := s2.Decode(nil, compressed) // empty for a tombstone or an undecodable value
 	objects, quoted := 0, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
@@ -78,6 +78,6 @@ func estimateMemory(packed []byte) int {
 			objects++
 		}
 	}
-	length, _ := s2.DecodedLen(packed) // also for a damaged value, because the receiving store relies on this length
+	length, _ := s2.DecodedLen(compressed) // also for a damaged value, because the receiving store relies on this length
 	return max(length, objects*objectBytes)
 }

@@ -33,10 +33,10 @@ func (i relayInfo) parts() (payer identity.Site, sealed []byte) {
 	return identity.Site(name), sealed
 }
 
-func (t tables) loadRelayInfo(k []byte) relayInfo {
+func (t tables) loadRelayInfo(diskKey []byte) relayInfo {
 	if b := t.items.Tx().Bucket([]byte(bucketRelayed)); b != nil {
-		if n := b.Get(k); len(n) > relayInfoHeaderBytes {
-			return n
+		if info := b.Get(diskKey); len(info) > relayInfoHeaderBytes {
+			return info
 		}
 	}
 	return nil
@@ -49,15 +49,15 @@ func subtreeCounter(child identity.Site) []byte { return []byte("branch " + chil
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
 	doc := s.cfg.Tree.Document()
-	digits := len(s.cfg.Site.Prefix()) + 2
-	for p := origin.Prefix(); len(p) > digits; origin = identity.Site(p + zeros[min(len(p), len(zeros)):]) {
+	childDigits := len(s.cfg.Site.Prefix()) + 2
+	for prefix := origin.Prefix(); len(prefix) > childDigits; origin = identity.Site(prefix + zeros[min(len(prefix), len(zeros)):]) {
 		switch parent := doc.Place(origin).Parent; parent {
 		case s.cfg.Site:
 			return origin
 		case "":
-			p = p[:len(p)-2]
+			prefix = prefix[:len(prefix)-2]
 		default:
-			p = parent.Prefix() // always shorter, because a parent is of a higher tier
+			prefix = parent.Prefix() // always shorter, because a parent is of a higher tier
 		}
 	}
 	return origin
@@ -65,7 +65,7 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 
 // newRelayInfo returns the relayInfo for a new row, or nil for a row of this site. It also reports whether the row fits
 // in the child's quota.
-func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
+func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
 		return nil, true
 	}
@@ -76,23 +76,23 @@ func (s *Store) newRelayInfo(t tables, e entry, k []byte, r row) (n relayInfo, f
 	} else if digits < countyDigits {
 		quota = cityQuotaBytes
 	}
-	size := int64(max(len(r), r.weight()) + 3*len(k) + len(e.proof))
-	n = bytes.Join([][]byte{r.encodeUint64(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)
+	size := int64(max(len(r), r.memorySize()) + 3*len(diskKey) + len(e.proof))
+	info = bytes.Join([][]byte{r.changeNumber(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)
 	if e.proof != nil {
-		n = s.cfg.Sealer.Seal(n, append(encodeUint64(uint64(e.signedAt)), e.proof...), k)
+		info = s.cfg.Sealer.Seal(info, append(encodeUint64(uint64(e.signedAt)), e.proof...), diskKey)
 	}
-	if old := t.loadRelayInfo(k); old != nil {
+	if old := t.loadRelayInfo(diskKey); old != nil {
 		if payer, _ := old.parts(); payer == child {
 			size -= old.charged()
 		}
 	}
-	return n, size <= 0 || t.sum(subtreeCounter(child))+size <= quota>>s.quotaShift
+	return info, size <= 0 || t.counter(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
 // replaceRelayInfo replaces the relayInfo of a row, or removes it if n is nil.
-func (t tables) replaceRelayInfo(k []byte, n relayInfo) error {
-	old := t.loadRelayInfo(k)
-	if old == nil && n == nil {
+func (t tables) replaceRelayInfo(diskKey []byte, info relayInfo) error {
+	old := t.loadRelayInfo(diskKey)
+	if old == nil && info == nil {
 		return nil
 	}
 	b, err := t.items.Tx().CreateBucketIfNotExists([]byte(bucketRelayed))
@@ -101,21 +101,21 @@ func (t tables) replaceRelayInfo(k []byte, n relayInfo) error {
 	}
 	if old != nil {
 		payer, _ := old.parts()
-		err = t.add(subtreeCounter(payer), -old.charged())
+		err = t.addToCounter(subtreeCounter(payer), -old.charged())
 	}
-	if n == nil {
-		return errors.Join(err, b.Delete(k))
+	if info == nil {
+		return errors.Join(err, b.Delete(diskKey))
 	}
-	payer, _ := n.parts()
-	return errors.Join(err, t.add(subtreeCounter(payer), n.charged()), b.Put(k, n))
+	payer, _ := info.parts()
+	return errors.Join(err, t.addToCounter(subtreeCounter(payer), info.charged()), b.Put(diskKey, info))
 }
 
 // decodeRowWithProof is like decodeRow, but also loads the row's proof.
-func (s *Store) decodeRowWithProof(t tables, k []byte, r row) entry {
-	e := s.decodeRow(k, r)
-	if n := t.loadRelayInfo(k); bytes.HasPrefix(n, r.encodeUint64()) {
-		if _, sealed := n.parts(); len(sealed) > 0 {
-			if plain, err := s.cfg.Sealer.Open(nil, sealed, k); err == nil && len(plain) > 8 {
+func (s *Store) decodeRowWithProof(t tables, diskKey []byte, r row) entry {
+	e := s.decodeRow(diskKey, r)
+	if info := t.loadRelayInfo(diskKey); bytes.HasPrefix(info, r.changeNumber()) {
+		if _, sealed := info.parts(); len(sealed) > 0 {
+			if plain, err := s.cfg.Sealer.Open(nil, sealed, diskKey); err == nil && len(plain) > 8 {
 				e.signedAt = int64(binary.BigEndian.Uint64(plain))
 				e.proof = plain[8:]
 			}

@@ -36,7 +36,7 @@ func score(origin string) entry {
 		itemKey:     itemKey{"scores", identity.Site(origin), "a"},
 		at:          1,
 		replicateUp: true,
-		packed:      s2.Encode(nil, []byte("1")),
+		compressed:  s2.Encode(nil, []byte("1")),
 	}
 }
 

@@ -233,9 +233,9 @@ func encodePage(list []entry, last uint64) []byte {
 	for _, e := range list {
 		k := e.bytes()
 		b, _ = binary.Append(b, binary.BigEndian, entryHeader{
-			e.at, e.replicateUp, uint32(len(k)), uint32(len(e.packed)),
+			e.at, e.replicateUp, uint32(len(k)), uint32(len(e.compressed)),
 		})
-		b = append(append(b, k...), e.packed...)
+		b = append(append(b, k...), e.compressed...)
 	}
 	return b
 }
@@ -247,12 +247,12 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 	if err := binary.Read(r, binary.BigEndian, &page); err != nil {
 		return nil, 0, err
 	}
-	for size, unpacked := 0, 0; len(list) < int(page.Entries); {
+	for size, decodedBytes := 0, 0; len(list) < int(page.Entries); {
 		var h entryHeader
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
-		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.KeyLen > maxItemKeyBytes ||
+		if len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax || h.KeyLen > maxItemKeyBytes ||
 			int(h.ValueLen) > s2.MaxEncodedLen(ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
 		}
@@ -260,14 +260,14 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 		if _, err := io.ReadFull(r, b); err != nil {
 			return nil, 0, err
 		}
-		e := entry{itemKey: parseItemKey(b[:h.KeyLen]), at: h.At, replicateUp: h.ReplicateUp, packed: b[h.KeyLen:]}
-		n, err := s2.DecodedLen(e.packed)
+		e := entry{itemKey: parseItemKey(b[:h.KeyLen]), at: h.At, replicateUp: h.ReplicateUp, compressed: b[h.KeyLen:]}
+		n, err := s2.DecodedLen(e.compressed)
 		if !e.isTombstone() && (err != nil || n > ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)
 		}
 		list = append(list, e)
 		size = size + len(b)
-		unpacked = unpacked + n
+		decodedBytes = decodedBytes + n
 	}
 	return list, page.Last, nil
 }

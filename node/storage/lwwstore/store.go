@@ -83,14 +83,14 @@ type entry struct {
 	itemKey
 	at          int64
 	replicateUp bool
-	packed      []byte // compressed JSON; empty for a deletion
+	compressed  []byte // compressed JSON; empty for a deletion
 
 	proof     []byte // the origin's signature; nil if unsigned
 	signedAt  int64  // the signed timestamp, if at is earlier
 	unchanged bool   // only the proof or the time is new
 }
 
-func (e entry) isTombstone() bool { return len(e.packed) == 0 }
+func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
 
 // Open opens the store's file, if there is one.
 func Open(cfg Config) (*Store, error) {
@@ -98,15 +98,15 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
 	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
-	s.plainGroup = sync.OnceValue(func() []byte { return s.group("") })
+	s.plainGroup = sync.OnceValue(func() []byte { return s.groupTag("") })
 	return s, s.reopen()
 }
 
 // optionsOf returns the options of the named collection. A collection that this version does not know is replicated
 // upward and kept for fallbackTTL.
 func (s *Store) optionsOf(name string) Options {
-	if k, ok := s.optionsByName.Load(name); ok {
-		return k.(Options)
+	if opts, ok := s.optionsByName.Load(name); ok {
+		return opts.(Options)
 	}
 	return Options{Name: name, ReplicateUp: true, TTL: fallbackTTL}
 }
@@ -138,9 +138,9 @@ func (s *Store) waitForFile(ctx context.Context) bool {
 	return true
 }
 
-func (s *Store) refuse(p itemKey, reason string) {
+func (s *Store) refuse(key itemKey, reason string) {
 	s.refused.Add(1)
-	s.lastRefusal.Store(&refusal{time.Now(), fmt.Sprintf("%.40q of %.20q %s", p.collection, p.origin, reason)})
+	s.lastRefusal.Store(&refusal{time.Now(), fmt.Sprintf("%.40q of %.20q %s", key.collection, key.origin, reason)})
 }
 
 // Refused returns the number of items refused for lack of space, or because their sender was not allowed to send them.

@@ -17,9 +17,9 @@ type Usage struct{ Items, Bytes int64 }
 
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
 
-func usageOf(p itemKey, r row) Usage {
+func usageOf(key itemKey, r row) Usage {
 	items := int64(boolByte(r.live()))
-	return Usage{items, fileBytes(chargedBytes(p, r), items)}
+	return Usage{items, fileBytes(chargedBytes(key, r), items)}
 }
 
 func (u Usage) minus(v Usage) Usage { return Usage{u.Items - v.Items, u.Bytes - v.Bytes} }
@@ -47,16 +47,16 @@ func (s *Store) totalsIndex(origin identity.Site) int {
 }
 
 func (s *Store) loadTotals(t tables, into *totals) {
-	c := t.sums.Cursor()
+	c := t.counters.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
 		if strings.Count(string(k), "\x00") < 2 { // not a per-collection counter
 			continue
 		}
 		n, _ := binary.Varint(v)
-		if p := parseItemKey(k); p.key == "" {
-			into[s.totalsIndex(p.origin)].Add(fileBytes(0, n))
+		if key := parseItemKey(k); key.key == "" {
+			into[s.totalsIndex(key.origin)].Add(fileBytes(0, n))
 		} else {
-			into[s.totalsIndex(p.origin)].Add(fileBytes(n, 0))
+			into[s.totalsIndex(key.origin)].Add(fileBytes(n, 0))
 		}
 	}
 }
@@ -67,32 +67,32 @@ func (s *Store) Own() (bytes int64, refused uint64) { return s.total(ownSite) }
 // Below is like Own, for the items of the sites below and Config.BytesBelow.
 func (s *Store) Below() (bytes int64, refused uint64) { return s.total(sitesBelow) }
 
-func (s *Store) total(side int) (bytes int64, refused uint64) {
+func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
 	if f := s.file.Load(); f != nil {
-		bytes = f.totals[side].Load()
+		bytes = f.totals[totalIndex].Load()
 	}
-	return bytes, s.overLimit[side].Load()
+	return bytes, s.overLimit[totalIndex].Load()
 }
 
 // withinLimit reports whether replacing old with r stays within the configured limit. Entries that another node of the
 // site has accepted are exempt, because nodes with different limits would otherwise diverge.
-func (s *Store) withinLimit(t tables, p itemKey, old, r row, from *peerCursor) bool {
-	side := s.totalsIndex(p.origin)
-	more := usageOf(p, r).minus(usageOf(p, old)).Bytes
-	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[side]
-	exempt := from != nil && !from.child || p.collection == cutoffCollection && side == ownSite
-	if exempt || limit == 0 || more <= 0 || s.file.Load().totals[side].Load()+t.bytesAdded[side]+more <= limit {
+func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor) bool {
+	totalIndex := s.totalsIndex(key.origin)
+	growth := usageOf(key, r).minus(usageOf(key, old)).Bytes
+	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[totalIndex]
+	exempt := from != nil && !from.child || key.collection == cutoffCollection && totalIndex == ownSite
+	if exempt || limit == 0 || growth <= 0 || s.file.Load().totals[totalIndex].Load()+t.bytesAdded[totalIndex]+growth <= limit {
 		return true
 	}
-	s.overLimit[side].Add(1)
+	s.overLimit[totalIndex].Add(1)
 	return false
 }
 
 func (s *Store) usage(collection string) (u Usage) {
 	name := itemKey{collection, s.cfg.Site, ""}.bytes()
 	_ = s.view(func(t tables) { // a closed store holds nothing
-		u.Items = t.sum(name)
-		u.Bytes = fileBytes(t.sum(append(name, "bytes"...)), u.Items)
+		u.Items = t.counter(name)
+		u.Bytes = fileBytes(t.counter(append(name, "bytes"...)), u.Items)
 	})
 	return u
 }
