@@ -55,6 +55,8 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 	return own, err
 }
 
+// importPage stores pairs of on-disk key and row, and counts this site's items in own. Rows keep their change numbers,
+// and the change log's sequence is raised to the highest of them.
 func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error {
 	for _, item := range page {
 		key, r := s.decryptKey(item[0]), row(item[1])

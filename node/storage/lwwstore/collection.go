@@ -27,7 +27,7 @@ type Options struct {
 	Name             string
 	ReplicateUp      bool          // replicate items to the sites above
 	MaxKeysPerOrigin int           // 0: limited only by the byte quota
-	TTL              time.Duration // TTL, counted from an item's last write; 0: no expiry
+	TTL              time.Duration // counted from an item's last write; 0: no expiry
 }
 
 // Item is a value or a tombstone.
@@ -91,6 +91,7 @@ func (c *Collection[T]) ForceDelete(key string) error {
 	return c.store.write([]entry{c.ownEntry(key, s2.Encode(nil, []byte("null"))), c.ownEntry(key, nil)}, nil)
 }
 
+// ownEntry returns an entry whose origin is this site. compressed is the compressed JSON value, or nil for a deletion.
 func (c *Collection[T]) ownEntry(key string, compressed []byte) entry {
 	return entry{itemKey: itemKey{c.opts.Name, c.store.cfg.Site, key}, replicateUp: c.opts.ReplicateUp, compressed: compressed}
 }

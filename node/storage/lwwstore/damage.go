@@ -36,6 +36,8 @@ func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 // Update runs a read-write transaction.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
+		// While sessions of a replaced file are still running, any cursor that they store is wrong for this file, so
+		// the cursors are deleted.
 		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
 			return err
 		}
@@ -50,6 +52,7 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 
 // Close closes the file, or its replacement if it has just been replaced.
 func (g *guardedDB) Close() error {
+	// Wait for a replacement that is in progress, and prevent a later one.
 	g.endOnce.Do(func() {})
 	if current := g.store.file.Load().db; current != g {
 		return current.Close()
@@ -95,6 +98,7 @@ func deleteCursors(tx *bbolt.Tx) (err error) {
 	var names [][]byte
 	c := peers.Cursor()
 	for k, _ := c.First(); k != nil; k, _ = c.Next() {
+		// The keys of peer cursors have the form site/node. The bucket's other keys have no slash.
 		if bytes.ContainsRune(k, '/') {
 			names = append(names, bytes.Clone(k))
 		}
@@ -153,6 +157,7 @@ func (s *Store) LastPeerChange() (newest uint64) {
 	_ = s.view(func(t tables) { // an unreadable store counts as having received nothing
 		c := t.peers.Cursor()
 		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
+			// A stored cursor is the peer's file ID followed by the change number.
 			if idLen := len(peerCursor{}.file); len(v) >= idLen+8 {
 				newest = max(newest, binary.BigEndian.Uint64(v[idLen:]))
 			}

@@ -1,6 +1,7 @@
 // Package lwwstore is the observation store: a replicated last-write-wins store for data that a site has observed and
 // could observe again, such as discovered assets, vulnerabilities, and the states of hosts and websites. This data is
-// too large and changes too often for the ledger, and only the newest state of each item matters.
+// too large and changes too often for the ledger (the site's Raft state), and only the newest state of each item
+// matters.
 //
 // Each node has one [Store], a file beside the ledger that is created on the first write. A [Collection] holds the
 // values of one type, by origin site and key. Keys and values are encrypted on disk. A site writes only items whose
@@ -12,9 +13,9 @@
 // upward are signed as they leave their origin and verified at each site above (cascade/attest), which stores the proof
 // beside the value and forwards it.
 //
-// Items expire after their TTL, [Options.Keep]. A collection that is filled from network traffic also evicts its oldest
-// items at a limit ([Collection.Evict]); any other collection refuses new items when it is full. The file never
-// shrinks, but its free pages are reused.
+// Items expire after [Options.TTL]. A collection that is filled from network traffic also evicts its oldest items at a
+// limit ([Collection.Evict]); any other collection refuses new items when it is full. The file never shrinks, but its
+// free pages are reused.
 //
 // Backups hold all rows ([Store.Export]). A store with a new file asks the parent for the items that its site has sent
 // upward ([Store.FetchOwn]).

@@ -67,13 +67,14 @@ func (c *Collection[T]) Evicted() uint64 {
 	return 0
 }
 
+// evictor returns the collection's evictor, or nil if the collection does not evict.
 func (s *Store) evictor(collection string) *evictor {
 	ev, _ := s.evictors.Load(collection)
 	found, _ := ev.(*evictor)
 	return found
 }
 
-// cutoff returns the time up to which the items of p's collection and origin are evicted; 0 if none are.
+// cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
 func (s *Store) cutoff(t tables, key itemKey) int64 {
 	where := itemKey{cutoffCollection, key.origin, key.collection}
 	at, known := t.cutoffs[where]
@@ -113,6 +114,8 @@ func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 	return list, err
 }
 
+// priorityOf returns the candidate's priority, and caches it in c.priority, which is negative until then. If the store
+// cannot be read, the row counts as Referenced and is not evicted.
 func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 	if c.priority < 0 {
 		var e entry
@@ -144,7 +147,9 @@ func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
 	return fullErr
 }
 
-// evict shrinks a collection that has reached its limit to three quarters of that limit.
+// evict shrinks a collection that has reached its limit to three quarters of that limit. It chooses a cutoff time,
+// moves the timestamps of the items that it spares past the cutoff, and then writes the cutoff, which removes all older
+// items.
 func (s *Store) evict(ev *evictor, now time.Time) error {
 	if !ev.mu.TryLock() { // another writer is already evicting
 		return nil
@@ -156,6 +161,8 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		ev.stuckAt = Usage{}
 		return nil
 	}
+	// The second argument of within counts eighths of the limit. After an attempt that could evict nothing, wait until
+	// usage has grown by an eighth.
 	if used.minus(ev.stuckAt).within(limit, 1) {
 		return nil
 	}
@@ -163,7 +170,11 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 	if err != nil {
 		return err
 	}
+	// Items with a priority of minSpared or higher are spared. The first pass evicts only Transient items, and the
+	// second also Established ones.
 	for minSpared := Established; minSpared <= Referenced; minSpared++ {
+		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
+		// last. list[n-1] is the newest item to evict.
 		remaining, n := used, 0
 		for i := 0; i < len(list) && (!remaining.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
 			if s.priorityOf(ev, &list[i]) < minSpared {
@@ -171,7 +182,8 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 				n = i + 1
 			}
 		}
-		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed.
+		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
+		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
 		freed := used.minus(remaining)
 		if n == 0 || !remaining.within(limit, 7) && (minSpared < Referenced || freed.within(limit, 1)) {
 			continue
@@ -186,6 +198,7 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		}
 		ev.stuckAt = Usage{}
 		ev.evicted.Add(uint64(freed.Items))
+		// Only the timestamp of a cutoff matters. Its value merely keeps it from being a tombstone.
 		return s.write([]entry{
 			{
 				itemKey:     itemKey{cutoffCollection, s.cfg.Site, ev.opts.Name},

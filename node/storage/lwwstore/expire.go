@@ -22,6 +22,7 @@ func (s *Store) sweep() error {
 	}
 	return s.removeRows(nil, func(t tables, key itemKey, r row) bool {
 		ttl := s.optionsOf(key.collection).TTL
+		// Tombstones, and items whose origin is no longer in this site's subtree, expire after fallbackTTL.
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
 			ttl = fallbackTTL
 		}
@@ -30,8 +31,9 @@ func (s *Store) sweep() error {
 	})
 }
 
-// applyCutoffs removes the items evicted by any cutoff entries in list. If the node stops first, the next sweep removes
-// them.
+// applyCutoffs removes the items evicted by any cutoff entries in list. A cutoff's key names a collection, and its
+// timestamp is the time up to which that collection's items are evicted. If the node stops first, the next sweep
+// removes them.
 func (s *Store) applyCutoffs(list []entry) (err error) {
 	done := map[itemKey]bool{}
 	for _, e := range list {

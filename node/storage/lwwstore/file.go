@@ -20,7 +20,7 @@ import (
 
 // Buckets of the file.
 const (
-	bucketItems    = "items" // collection 0 origin 0 encrypted key → row
+	bucketItems    = "items" // collection, origin and encrypted key, separated by zero bytes → row
 	bucketLog      = "log"   // change number → item key; each item appears once
 	bucketCounters = "sums"  // quota counter name → amount charged
 	bucketPeers    = "peers" // site/node → its peerCursor; "self" → the ID of this file
@@ -47,8 +47,8 @@ type peerCursor struct {
 	number uint64
 }
 
-// row is an item on disk. Its fields are the change number, the timestamp at the origin, the arrival time, the
-// replicate-up flag, the estimated size in memory (weight) and the encrypted value. A tombstone has no value.
+// row is an item on disk. Its fields are the change number (8 bytes), the timestamp at the origin (8), the arrival time
+// (8), the replicate-up flag (1), the estimated size in memory (4) and the encrypted value. A tombstone has no value.
 type row []byte
 
 const rowHeaderBytes = 29
@@ -88,6 +88,7 @@ func (s *Store) encryptKey(p itemKey) []byte {
 		[]byte(p.key))
 }
 
+// groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix.
 func (s *Store) groupTag(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
@@ -117,6 +118,7 @@ func (s *Store) reopen() error {
 	return err
 }
 
+// create opens the file, and creates it with its buckets and a new ID if necessary.
 func (s *Store) create() error {
 	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType},
 		true)
@@ -166,7 +168,7 @@ type tables struct {
 	items, log, counters, peers *bbolt.Bucket
 
 	cutoffs    map[itemKey]int64 // cache of the cutoffs read so far
-	bytesAdded *[2]int64         // bytes that the transaction adds to the totals
+	bytesAdded *[2]int64         // bytes that the transaction adds to the totals, indexed by ownSite and sitesBelow
 }
 
 func tablesOf(tx *bbolt.Tx) tables {
@@ -185,6 +187,7 @@ func (t tables) nextChangeNumber(now time.Time) uint64 {
 	return max(t.log.Sequence()+1, uint64(now.UnixNano()))
 }
 
+// view runs read in a read-only transaction. It does nothing if the store has no file yet.
 func (s *Store) view(read func(tables)) error {
 	f := s.file.Load()
 	if f == nil {
@@ -232,13 +235,18 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
 			case e.collection == cutoffCollection && inFuture:
-				// given its arrival time, this cutoff would evict everything
+				// Drop the entry. A cutoff is an eviction time, and replacing it with the arrival time would evict
+				// everything.
 				continue
 			case e.collection != cutoffCollection && (from == nil || inFuture):
+				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
 				e.at = s.assignTimestamp(t, e.itemKey, old, now)
 			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
+			// A signed copy of a row that is stored unsigned only adds the proof, and keeps the arrival time.
+			// Otherwise, skip a local deletion of an item that does not exist, and any entry that loses to the stored
+			// row.
 			arrived := now
 			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
 			if e.unchanged {
@@ -326,6 +334,8 @@ func (t tables) addToCounter(name []byte, n int64) error {
 	return t.counters.Put(name, binary.AppendVarint(nil, n))
 }
 
+// replace replaces the row old with r, and updates the quota counters and the change log. old is nil for a new item,
+// and a nil r removes the item.
 func (s *Store) replace(t tables, key itemKey, diskKey []byte, old, r row) (err error) {
 	t.bytesAdded[s.totalsIndex(key.origin)] += usageOf(key, r).minus(usageOf(key, old)).Bytes
 	for _, c := range s.charges(key, old, r) {
@@ -378,8 +388,8 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 	return nil
 }
 
-// each yields the entries whose keys begin with p.key, in order. It collects and sorts the keys first, because
-// encrypted keys are not stored in order.
+// each yields the entries whose keys begin with query.key, in order. An empty query.origin selects all origins. It
+// collects and sorts the keys first, because encrypted keys are not stored in order.
 func (s *Store) each(query itemKey, yield func(entry) bool) error {
 	prefix := itemKey{query.collection, query.origin, ""}.bytes()
 	if query.origin == "" {
@@ -405,6 +415,7 @@ func (s *Store) each(query itemKey, yield func(entry) bool) error {
 }
 
 // changesSince reads a page of the changes after number n, and returns the number of the last change that it examined.
+// If upward is set, the page holds only the items that are replicated to the parent.
 func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, err error) {
 	last = n
 	err = s.view(func(t tables) {
@@ -424,7 +435,7 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 	return list, last, err
 }
 
-// loadCursor sets m.number to the stored position for the peer's file, if there is one.
+// loadCursor sets cursor.number to the stored position for the peer's file, if there is one.
 func (s *Store) loadCursor(cursor *peerCursor) error {
 	return s.view(func(t tables) {
 		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.file[:]); same {

@@ -18,7 +18,7 @@ import (
 // of each. The parent sends the missing items in pages, with the child's signatures, followed by an empty page.
 const (
 	digestsMax     = 1 << 20    // a child with more items receives some duplicates
-	handBackCursor = "handback" // name of the cursor that records a completed hand-back
+	handBackCursor = "handback" // name of the peer cursor whose number is 1 once a hand-back has completed
 )
 
 // walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
@@ -71,6 +71,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	for {
 		var page []entry
 		err := s.view(func(t tables) {
+			// Fill one page, up to its limits on rows, stored bytes and decoded size.
 			for size, memorySize := 0,
 				0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && memorySize < ValueMax; keys = keys[1:] {
 				r := row(t.items.Get(keys[0]))
@@ -99,6 +100,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 // FetchOwn fetches this site's own items from the parent's ServeOwn, and returns the number received. As usual, the
 // later of two writes of a key wins.
 func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
+	// The first four bytes are reserved for the number of digests.
 	request := make([]byte, 4)
 	if err := s.walkUpwardItems(s.cfg.Site, func(_ []byte, digest uint64) {
 		if len(request) < 8*digestsMax {

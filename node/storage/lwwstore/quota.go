@@ -12,8 +12,11 @@ const (
 	lowerSiteQuotaBytes    = 256 << 20 // for each site below
 	withinCountyQuotaBytes = 512 << 20 // for all sites within one county, which could invent a million of them
 
+	// countyDigits is the length of a county's site code. The sites below a county have longer codes that begin with
+	// it.
 	countyDigits = 6
-	objectBytes  = 64
+	// objectBytes is the assumed memory size of one decoded JSON object.
+	objectBytes = 64
 )
 
 // charge is a change to a quota counter. A limit of 0 means unlimited.
@@ -22,6 +25,8 @@ type charge struct {
 	amount, limit int64
 }
 
+// chargedBytes returns the size of a row for quota purposes: the larger of its stored and decoded sizes, plus the key
+// twice, because both the items bucket and the change log hold it.
 func chargedBytes(key itemKey, r row) int64 {
 	if r == nil {
 		return 0
@@ -39,6 +44,8 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 	if origin == localSite {
 		quota = ownQuotaBytes
 	}
+	// Three counters always apply: the origin's bytes, its bytes in this collection, and its number of keys in this
+	// collection, excluding tombstones.
 	list := []charge{
 		{origin, bytesAdded, quota},
 		{collectionKey + "bytes", bytesAdded, quota / 4 * 3}, // a full collection leaves space for the others
@@ -48,9 +55,10 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 			int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
 		},
 	}
-	if strings.HasPrefix(origin, localSite) { // a county gives each of its own children a separate quota
+	if strings.HasPrefix(origin, localSite) { // origin's code extends this site's: each direct child (two more digits) forms its own group
 		groupDigits = len(localSite) + 2
 	}
+	// Sites below a county also share one counter with all sites whose codes have the same first groupDigits digits.
 	if len(origin) > groupDigits {
 		list = append(list, charge{"within " + origin[:groupDigits], bytesAdded, withinCountyQuotaBytes})
 	}
@@ -67,6 +75,8 @@ func (s *Store) fitsQuotas(t tables, key itemKey, old, r row) bool {
 // except for a list of {} or null, where each element becomes a whole struct.
 func estimateMemory(compressed []byte) int {
 	text, _ := s2.Decode(nil, compressed) // empty for a tombstone or an undecodable value
+	// Count the objects and the null list elements outside strings. An n that does not follow a colon begins a null
+	// that is not a field's value.
 	objects, quoted := 0, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {

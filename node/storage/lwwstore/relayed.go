@@ -47,6 +47,8 @@ func subtreeCounter(child identity.Site) []byte { return []byte("branch " + chil
 // childOf returns the site one tier below this one whose subtree contains origin. It follows the site codes, except
 // where the topology document has moved a site.
 func (s *Store) childOf(origin identity.Site) identity.Site {
+	// A site code has two digits per tier and is padded with zeros to six digits. Prefix returns it without the
+	// padding. The loop climbs from origin, one ancestor at a time.
 	const zeros = "000000"
 	doc := s.cfg.Tree.Document()
 	childDigits := len(s.cfg.Site.Prefix()) + 2
@@ -55,6 +57,7 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 		case s.cfg.Site:
 			return origin
 		case "":
+			// The document names no parent, so the site code decides.
 			prefix = prefix[:len(prefix)-2]
 		default:
 			prefix = parent.Prefix() // always shorter, because a parent is of a higher tier
@@ -81,6 +84,7 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 	if e.proof != nil {
 		info = s.cfg.Sealer.Seal(info, append(encodeUint64(uint64(e.signedAt)), e.proof...), diskKey)
 	}
+	// If the same child was charged for the row that is being replaced, only the growth counts.
 	if old := t.loadRelayInfo(diskKey); old != nil {
 		if payer, _ := old.parts(); payer == child {
 			size -= old.charged()
@@ -89,7 +93,7 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 	return info, size <= 0 || t.counter(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
-// replaceRelayInfo replaces the relayInfo of a row, or removes it if n is nil.
+// replaceRelayInfo replaces the relayInfo of a row, or removes it if info is nil.
 func (t tables) replaceRelayInfo(diskKey []byte, info relayInfo) error {
 	old := t.loadRelayInfo(diskKey)
 	if old == nil && info == nil {
@@ -113,6 +117,7 @@ func (t tables) replaceRelayInfo(diskKey []byte, info relayInfo) error {
 // decodeRowWithProof is like decodeRow, but also loads the row's proof.
 func (s *Store) decodeRowWithProof(t tables, diskKey []byte, r row) entry {
 	e := s.decodeRow(diskKey, r)
+	// The relayInfo is valid only if it begins with the row's change number.
 	if info := t.loadRelayInfo(diskKey); bytes.HasPrefix(info, r.changeNumber()) {
 		if _, sealed := info.parts(); len(sealed) > 0 {
 			if plain, err := s.cfg.Sealer.Open(nil, sealed, diskKey); err == nil && len(plain) > 8 {

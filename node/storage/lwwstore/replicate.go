@@ -94,6 +94,8 @@ func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 	return nil
 }
 
+// replicateTo pushes changes to one peer, and reconnects after a failure, until ctx ends. upward means that the peer is
+// the parent site.
 func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := dial(ctx)
@@ -104,6 +106,7 @@ func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
 	}, func(err error) { s.cfg.Logger.Debug("replication to a peer failed", "upward", upward, "error", err) })
 }
 
+// push runs the sending side of one replication session.
 func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var reader task.Group
@@ -130,6 +133,8 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 		return err
 	}
 	sent := <-acks
+	// Offer signatures. A peer without support echoes the probe, and any other replies with its position in the signed
+	// changes.
 	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
 		return err
 	}
@@ -160,6 +165,8 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 				return err
 			}
 			<-acks
+		// There are no new changes, so wait for one. If all changes on a page were filtered out, no case applies and
+		// only the position advances.
 		case last == sent:
 			select {
 			case <-ctx.Done():
@@ -177,6 +184,8 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	in := bufio.NewReader(conn)
 	from := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
 	if from.child {
+		// The exceptions to signature checking are part of the cursor's name, so the child sends its items again when
+		// they change.
 		from.peer += s.Signatures.Exceptions()
 	}
 	_, err := io.ReadFull(in, from.file[:])

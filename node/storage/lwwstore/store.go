@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// a child's later timestamps are replaced by the arrival time, or valid writes would lose to them
+	// maxClockSkew is how far a child's timestamp may be in the future. Beyond that it is replaced by the arrival time,
+	// because valid later writes would otherwise lose to it.
 	maxClockSkew  = 10 * time.Minute
 	fallbackTTL   = 90 * 24 * time.Hour // for tombstones, and for collections that only a newer version knows
 	sweepInterval = time.Hour
@@ -57,7 +58,8 @@ type Store struct {
 	watchers      map[string][]func(entry)
 	closed        bool
 	lastTimestamp int64 // of the last write to an evicting collection
-	changed       atomic.Pointer[chan struct{}]
+	// changed is closed and replaced at every change.
+	changed atomic.Pointer[chan struct{}]
 
 	refused, unreadable atomic.Uint64
 	overLimit           [2]atomic.Uint64 // the part of refused caused by Config.Bytes and BytesBelow

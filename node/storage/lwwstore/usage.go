@@ -15,6 +15,7 @@ const rowOverhead = 500
 // Usage is the space that items take. Bytes is an estimate of their part of the file.
 type Usage struct{ Items, Bytes int64 }
 
+// fileBytes estimates the file space that items take, from their number and the bytes charged to quotas for them.
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
 
 func usageOf(key itemKey, r row) Usage {
@@ -52,6 +53,8 @@ func (s *Store) loadTotals(t tables, into *totals) {
 		if strings.Count(string(k), "\x00") < 2 { // not a per-collection counter
 			continue
 		}
+		// A collection has two counters per origin. The one with an empty key counts items, and the other counts
+		// charged bytes.
 		n, _ := binary.Varint(v)
 		if key := parseItemKey(k); key.key == "" {
 			into[s.totalsIndex(key.origin)].Add(fileBytes(0, n))
