@@ -31,7 +31,7 @@ type Log struct{ *docstore.Collection[*Record] }
 
 // Open returns the log. It does no I/O.
 func Open(s *docstore.Store) Log {
-	const maxRecords = 1000 // more than a site can have epochs
+	const maxRecords = 1000 // more than a site can have journal epochs
 	return Log{docstore.Open[*Record](s, "restores", maxRecords)}
 }
 
