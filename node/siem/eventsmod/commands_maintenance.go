@@ -263,7 +263,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		Node:      cfg.Site + "/" + cfg.Node,
 		Dir:       filepath.Join(dir, format.StoreDir),
 		Command:   []string{self, EngineWord},
-		Retention: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)},
+		Retention: victorialogs.RetentionPeriods{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)},
 		Logger:    slog.New(slog.DiscardHandler),
 	}
 	cluster := local

@@ -43,7 +43,7 @@ func (m *Module) openEvents() (err error) {
 		Quota:        m.Config.Store.Quota,
 		NewEncryptor: m.masking.Sealing(),
 		Logger:       log,
-		Retention: victorialogs.Kept{
+		Retention: victorialogs.RetentionPeriods{
 			days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays),
 		},
 	}

@@ -52,9 +52,9 @@ type client struct {
 	refused atomic.Uint64
 }
 
-func newClient(base, node string, account uint32, cls classConfig, p *process, seal func() ValueEncryptor) *client {
+func newClient(baseURL, node string, account uint32, cls classConfig, p *process, newEncryptor func() ValueEncryptor) *client {
 	c := &client{
-		url:     strings.TrimSuffix(base, "/"),
+		url:     strings.TrimSuffix(baseURL, "/"),
 		class:   cls,
 		node:    node,
 		account: account,
@@ -66,8 +66,8 @@ func newClient(base, node string, account uint32, cls classConfig, p *process, s
 	}
 	c.pool.New = func() any {
 		r := &rowEncoder{node: node, account: account, streams: c.streams}
-		if seal != nil {
-			r.seal = seal()
+		if newEncryptor != nil {
+			r.encryptor = newEncryptor()
 		}
 		return r
 	}
@@ -154,19 +154,19 @@ func (c *client) insertPath() string {
 
 // encode encodes a batch as rows. The caller returns the encoder to the pool.
 func (c *client) encode(b *event.Batch) *rowEncoder {
-	r := c.pool.Get().(*rowEncoder)
-	r.reset(time.Now(), c.class.retention)
+	encoder := c.pool.Get().(*rowEncoder)
+	encoder.reset(time.Now(), c.class.retention)
 	if !c.clock.Trusted() {
-		r.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
+		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
 	// the pool may drop its buffers, and growing one stepwise copies it five times
-	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), maxPreallocBytes))
+	encoder.bytes = slices.Grow(encoder.bytes, min(2*b.Size(), maxPreallocBytes))
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
-		r.add(&e)
+		encoder.add(&e)
 	}
-	return r
+	return encoder
 }
 
 // Insert sends a batch to the engine. On success the engine has accepted the whole batch; after an error it may have
@@ -176,9 +176,9 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	if s.quota.isFull() {
 		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
 	}
-	r := cl.encode(b)
-	defer cl.pool.Put(r)
-	if len(r.bytes) == 0 {
+	encoder := cl.encode(b)
+	defer cl.pool.Put(encoder)
+	if len(encoder.bytes) == 0 {
 		return nil
 	}
 	form := url.Values{"version": {protocolVersion}}
@@ -186,7 +186,7 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	if c == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}
-	if err := cl.do(ctx, cl.insertPath(), form, r.bytes); err != nil {
+	if err := cl.do(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
 		cl.refused.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}

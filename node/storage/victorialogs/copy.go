@@ -13,27 +13,27 @@ import (
 )
 
 // Copy inserts rows from another store unchanged. Encrypted values stay encrypted.
-func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
+func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 	cl, b := s.clients[c], []byte(nil)
 	var words logsql.Words
-	for _, r := range list {
+	for _, r := range rows {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 		if err != nil {
 			return fmt.Errorf("copy an event: read its time: %w", err)
 		}
 		b = binary.BigEndian.AppendUint32(b, cl.account)
 		b = binary.BigEndian.AppendUint32(b, 0)
-		fields := text(text(nil, columnPart), partKnown)
+		fields := appendText(appendText(nil, columnPart), partKnown)
 		count := uint64(1)
 		for _, v := range r {
 			if v.Name == "_time" || strings.HasPrefix(v.Name, "_stream") {
 				continue
 			}
-			fields = text(text(fields, v.Name), v.Text)
+			fields = appendText(appendText(fields, v.Name), v.Text)
 			count++
 		}
-		if listWords(&words, fields) {
-			fields = text(text(fields, logsql.WordsField), string(words.Append(nil)))
+		if collectMixedCaseWords(&words, fields) {
+			fields = appendText(appendText(fields, logsql.WordsField), string(words.Append(nil)))
 			count++
 		}
 		part := cl.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
@@ -47,7 +47,7 @@ func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 		return nil
 	}
 	if err := cl.do(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, b); err != nil {
-		return fmt.Errorf("copy %d events: %w", len(list), err)
+		return fmt.Errorf("copy %d events: %w", len(rows), err)
 	}
 	return nil
 }

@@ -98,14 +98,14 @@ func (p *process) watchDisk(ctx context.Context) {
 			free := int64(volume.Bavail) * volume.Bsize
 			p.volumeFree = max(free, 1)
 			changed := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free))
-			now := p.disk
+			usage := p.disk
 			p.mu.Unlock()
-			if changed && now.alarm {
+			if changed && usage.alarm {
 				p.log.Warn("the event store's volume is filling up: add space; nothing is deleted before it expires",
-					"used", now.usedFraction(), "free", now.free)
+					"used", usage.usedFraction(), "free", usage.free)
 			} else if changed {
-				p.log.Info("the event store's volume has free space again", "used", now.usedFraction(),
-					"free", now.free)
+				p.log.Info("the event store's volume has free space again", "used", usage.usedFraction(),
+					"free", usage.free)
 			}
 		}
 		select {

@@ -21,11 +21,11 @@ func droppedRows(warning string) uint64 {
 			}
 		}
 	}
-	for _, begin := range []string{
+	for _, prefix := range []string{
 		"ignoring log entry", "ignoring too long log entry",
 		"skipping log entry", "skipping too long log entry", "dropping log line",
 	} {
-		if strings.HasPrefix(warning, begin) {
+		if strings.HasPrefix(warning, prefix) {
 			return 1
 		}
 	}

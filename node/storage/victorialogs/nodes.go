@@ -129,23 +129,23 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 // numbers itself, so that the loss of one node does not block new events.
 type Ordered struct {
 	*Store
-	next [numClasses]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
+	firstUnused [numClasses]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
 }
 
 // Insert calls Store.Insert and tracks the highest sequence number sent.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
-	if next := o.next[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
+	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
 		var e event.Event
 		b.Event(b.Len()-1, &e)
-		o.next[c].Store(max(next, e.Sequence+1))
+		o.firstUnused[c].Store(max(next, e.Sequence+1))
 	}
 	return err
 }
 
 // Has is like Store.Has, but skips the query for sequence numbers that are known not to be stored.
 func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	next := o.next[c].Load()
+	next := o.firstUnused[c].Load()
 	if next != 0 && first >= next {
 		return nil, nil
 	}
@@ -161,7 +161,7 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 		if len(stored) > 0 {
 			next = stored[len(stored)-1] + 1
 		}
-		o.next[c].Store(next)
+		o.firstUnused[c].Store(next)
 	}
 	return stored, nil
 }

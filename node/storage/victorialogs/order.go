@@ -40,7 +40,7 @@ var knownColumns = func() *rankedNames {
 		if name == columnMessage { // the engine gives it the empty name
 			rank = -1
 		}
-		return rankedName{string(text(nil, name)), uint32(rank + 1)}
+		return rankedName{string(appendText(nil, name)), uint32(rank + 1)}
 	}
 	c := &rankedNames{
 		part:     of(columnPart),
@@ -59,15 +59,15 @@ var knownColumns = func() *rankedNames {
 
 // fieldSpan holds the offsets of a field of the current row and of its value.
 type fieldSpan struct {
-	rank        uint32
-	from, value int
-	noWords     bool // the value is a number, an address or a time, which have no word in mixed case
+	rank              uint32
+	start, valueStart int
+	noWords           bool // the value is a number, an address or a time, which have no word in mixed case
 }
 
 // fieldEnd returns the offset at which field i ends.
 func (r *rowEncoder) fieldEnd(i int) int {
 	if i+1 < len(r.spans) {
-		return r.spans[i+1].from
+		return r.spans[i+1].start
 	}
 	return len(r.bytes)
 }
@@ -78,13 +78,13 @@ func (r *rowEncoder) sortFields() {
 		r.present[s.rank/64] |= 1 << (s.rank % 64)
 		r.spanOf[s.rank] = uint16(i)
 	}
-	begin := r.spans[0].from
+	begin := r.spans[0].start
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
 	for word, set := range r.present {
 		for ; set != 0; set &= set - 1 {
 			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])
-			at += copy(r.bytes[at:], r.scratch[r.spans[i].from-begin:r.fieldEnd(i)-begin])
+			at += copy(r.bytes[at:], r.scratch[r.spans[i].start-begin:r.fieldEnd(i)-begin])
 		}
 	}
 	clear(r.present)

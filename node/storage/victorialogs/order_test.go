@@ -38,14 +38,14 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 		value, fields = cutText(fields)
 		names, got[string(name)] = append(names, string(name)), string(value)
 		if string(name) != logsql.WordsField {
-			others = text(text(others, string(name)), string(value))
+			others = appendText(appendText(others, string(name)), string(value))
 		}
 	}
 	if names[0] != columnMessage || !slices.IsSorted(names[1:]) {
 		t.Errorf("order: %v", names)
 	}
 	var words logsql.Words
-	listWords(&words, others)
+	collectMixedCaseWords(&words, others)
 	listed, all := []rune(got[logsql.WordsField]), []rune(string(words.Append(nil)))
 	slices.Sort(listed)
 	if slices.Sort(all); len(all) != 3*2+2 || !slices.Equal(listed, all) {

@@ -36,24 +36,24 @@ const (
 
 // process supervises a storage's engine and restarts it whenever it exits.
 type process struct {
-	class          classConfig
-	dir            string
-	cfg            Config
-	flags          []string      // engine flags in addition to the common ones
-	flush          time.Duration // interval at which the engine writes rows to disk
-	log            *slog.Logger
-	mu             sync.Mutex
-	up             bool
-	starts         uint64
-	lastExitReason string
-	pid            int  // valid while up
-	lowPriority    bool // the engine runs at lowPriorityNice
-	disk           diskUsage
-	quota          *quota
-	usedBytes      *atomic.Int64 // this storage's use of the quota
-	upChanged      chan struct{} // closed and replaced when up changes
-	socket         string        // path by which this process dials the engine
-	dirFile        *os.File
+	class             classConfig
+	dir               string
+	cfg               Config
+	flags             []string      // engine flags in addition to the common ones
+	diskFlushInterval time.Duration // interval at which the engine writes rows to disk
+	log               *slog.Logger
+	mu                sync.Mutex
+	up                bool
+	starts            uint64
+	lastExitReason    string
+	pid               int  // valid while up
+	lowPriority       bool // the engine runs at lowPriorityNice
+	disk              diskUsage
+	quota             *quota
+	usedBytes         *atomic.Int64 // this storage's use of the quota
+	upChanged         chan struct{} // closed and replaced when up changes
+	socket            string        // path by which this process dials the engine
+	dirFile           *os.File
 
 	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
 	volumeFree int64
@@ -62,12 +62,12 @@ type process struct {
 
 func newProcess(cfg Config, cls classConfig, dir string) *process {
 	return &process{
-		class:     cls,
-		dir:       dir,
-		cfg:       cfg,
-		flush:     flushInterval,
-		log:       cfg.Logger.With("store", cls.name),
-		upChanged: make(chan struct{}),
+		class:             cls,
+		dir:               dir,
+		cfg:               cfg,
+		diskFlushInterval: flushInterval,
+		log:               cfg.Logger.With("store", cls.name),
+		upChanged:         make(chan struct{}),
 	}
 }
 
@@ -85,7 +85,7 @@ func (p *process) fillState(s *State) {
 	defer p.mu.Unlock()
 	s.Up = p.up
 	s.Starts = p.starts
-	s.Last = p.lastExitReason
+	s.LastExitReason = p.lastExitReason
 	s.Dropped = p.dropped.Load()
 	s.Used = p.disk.usedFraction()
 	s.Free = p.disk.free
@@ -173,7 +173,7 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-retentionPeriod="+engineRetention,
 		"-futureRetention="+engineRetention,
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
-		"-inmemoryDataFlushInterval="+p.flush.String(),
+		"-inmemoryDataFlushInterval="+p.diskFlushInterval.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),
 		"-defaultMsgValue=-",
 		"-search.maxQueryLen=1MB",

@@ -72,7 +72,7 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 	if s.Generation(event.ClassTraffic) <= before {
 		t.Error("the new process has the old number")
 	}
-	if st := s.States()[0]; !st.Up || st.Starts != 2 || !strings.Contains(st.Last, "killed") {
+	if st := s.States()[0]; !st.Up || st.Starts != 2 || !strings.Contains(st.LastExitReason, "killed") {
 		t.Errorf("state %+v", st)
 	}
 }

@@ -80,16 +80,16 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Ro
 	defer body.Close()
 	lines := bufio.NewReaderSize(body, 64<<10)
 	var p fastjson.Parser
-	var long []byte
+	var overlongLine []byte
 	for {
 		line, err := lines.ReadSlice('\n')
-		if errors.Is(err, bufio.ErrBufferFull) && len(long) < maxResponseBytes {
-			long = append(long, line...)
+		if errors.Is(err, bufio.ErrBufferFull) && len(overlongLine) < maxResponseBytes {
+			overlongLine = append(overlongLine, line...)
 			continue
 		}
-		if len(long) > 0 {
-			line = append(long, line...)
-			long = long[:0]
+		if len(overlongLine) > 0 {
+			line = append(overlongLine, line...)
+			overlongLine = overlongLine[:0]
 		}
 		if len(line) > 1 {
 			row, parseErr := parseRow(&p, line)

@@ -44,18 +44,18 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 	}
 	r := &Replicated{Store: &Store{cfg: cfg}}
 	for _, cfg := range configs {
-		one, err := New(cfg)
+		store, err := New(cfg)
 		if err != nil {
 			return nil, err
 		}
-		r.Copies = append(r.Copies, one)
-		r.procs = append(r.procs, one.procs...)
-		r.pools = append(r.pools, one.pools...)
+		r.Copies = append(r.Copies, store)
+		r.procs = append(r.procs, store.procs...)
+		r.pools = append(r.pools, store.pools...)
 	}
 	for class, first := range r.Copies[0].clients {
 		var pools []*cluster.Pool
-		for _, one := range r.Copies {
-			pools = append(pools, one.pools[class])
+		for _, store := range r.Copies {
+			pools = append(pools, store.pools[class])
 		}
 		r.routers[class] = cluster.NewCopies(pools...)
 		r.clients[class] = newClient(first.url, cfg.Node, 0, first.class, nil, cfg.NewEncryptor)

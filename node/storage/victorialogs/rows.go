@@ -45,12 +45,12 @@ const (
 type rowEncoder struct {
 	node        string
 	account     uint32
-	seal        ValueEncryptor // nil = no encryption
+	encryptor   ValueEncryptor // nil = no encryption
 	streams     *streamAssigner
 	words       logsql.Words
 	bytes       []byte
 	seen        []uint32 // by event.Name: the number of the last row that had the field
-	row         uint32
+	rowNumber   uint32
 	customNames []string    // this row's field names that are not in the event dictionary
 	spans       []fieldSpan // the fields of this row
 	present     []uint64    // bit set of the ranks of this row's fields
@@ -94,9 +94,9 @@ func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
 	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is
 	// written.
-	early := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
+	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
 	switch {
-	case !replayed && !early && e.Time > r.oldest && e.Time <= r.newest:
+	case !replayed && !inFuture && e.Time > r.oldest && e.Time <= r.newest:
 		return e.Time, false
 	case e.Ingest > r.oldest && e.Ingest <= r.newest:
 		return e.Ingest, true
@@ -106,29 +106,29 @@ func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 
 // add appends an event as a row.
 func (r *rowEncoder) add(e *event.Event) {
-	r.row++
+	r.rowNumber++
 	r.customNames = r.customNames[:0]
 	r.spans = r.spans[:0]
 	r.truncated = false
-	begin := len(r.bytes)
+	rowStart := len(r.bytes)
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // the length of the stream, below 2^14
-	stream := len(b)
+	streamStart := len(b)
 	b = streamTags(b, partKnown, e.Kind, r.node)
-	size := len(b) - stream
-	b[stream-2] = byte(size) | 0x80
-	b[stream-1] = byte(size >> 7)
+	size := len(b) - streamStart
+	b[streamStart-2] = byte(size) | 0x80
+	b[streamStart-1] = byte(size >> 7)
 	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
-	count := len(b)
+	countOffset := len(b)
 	b = append(b, 0, 0) // the number of fields, below 2^14
 	r.bytes = b
 
 	r.addText(knownColumns.part, partKnown)
 	r.addText(knownColumns.dataset, e.Kind)
 	r.addText(knownColumns.byName[event.Node], r.node)
-	r.seen[event.Node] = r.row
+	r.seen[event.Node] = r.rowNumber
 	r.addUint(knownColumns.sequence, e.Sequence)
 	r.addUint(knownColumns.severity, uint64(e.Severity))
 	if e.Ingest != 0 && e.Ingest != at {
@@ -136,32 +136,32 @@ func (r *rowEncoder) add(e *event.Event) {
 	}
 	if replaced {
 		r.addTime(knownColumns.byName[event.TimeClaimed], e.Time)
-		r.seen[event.TimeClaimed] = r.row
+		r.seen[event.TimeClaimed] = r.rowNumber
 	}
-	if r.seal != nil {
-		r.seal.Start(e)
+	if r.encryptor != nil {
+		r.encryptor.Start(e)
 	}
-	r.addFields(e, begin)
+	r.addFields(e, rowStart)
 	r.addWords()
-	r.bytes[count] = byte(len(r.spans)) | 0x80
-	r.bytes[count+1] = byte(len(r.spans) >> 7)
+	r.bytes[countOffset] = byte(len(r.spans)) | 0x80
+	r.bytes[countOffset+1] = byte(len(r.spans) >> 7)
 	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
 	}
-	fields := r.bytes[count+2:]
+	fields := r.bytes[countOffset+2:]
 	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
-	copy(r.bytes[stream+1+partOffset:], part)
+	copy(r.bytes[streamStart+1+partOffset:], part)
 	copy(fields[partOffset:], part)
 }
 
-// addWords is like listWords for the current row, but skips values that cannot contain a mixed-case word. It adds
+// addWords is like collectMixedCaseWords for the current row, but skips values that cannot contain a mixed-case word. It adds
 // logsql.WordsField if needed.
 func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
 		if !s.noWords {
-			value, _ := cutText(r.bytes[s.value:])
+			value, _ := cutText(r.bytes[s.valueStart:])
 			r.words.Add(value)
 		}
 	}
@@ -171,9 +171,9 @@ func (r *rowEncoder) addWords() {
 	}
 }
 
-// listWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row
+// collectMixedCaseWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row
 // needs logsql.WordsField.
-func listWords(words *logsql.Words, fields []byte) bool {
+func collectMixedCaseWords(words *logsql.Words, fields []byte) bool {
 	words.Reset()
 	for len(fields) > 0 {
 		var value []byte
@@ -187,7 +187,7 @@ func listWords(words *logsql.Words, fields []byte) bool {
 // addFields appends the event's fields, up to the size limit of the row that starts at offset begin. If a name repeats,
 // the first field wins. Each field is measured after it is written, because encryption and escaping can make it many
 // times longer.
-func (r *rowEncoder) addFields(e *event.Event, begin int) {
+func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
 		f, end := &fields[i], e.End(i)
@@ -205,7 +205,7 @@ func (r *rowEncoder) addFields(e *event.Event, begin int) {
 				r.addScalar(e, f)
 			}
 		}
-		if len(r.bytes)-begin > rowBytesMax {
+		if len(r.bytes)-rowStart > rowBytesMax {
 			r.bytes = r.bytes[:size]
 			r.spans = r.spans[:count]
 			r.truncated = true
@@ -220,10 +220,10 @@ func (r *rowEncoder) addFields(e *event.Event, begin int) {
 // beginFieldOnce writes the name of a field and returns true, unless the row already has that field.
 func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if n := f.Name(); n.Known() {
-		if r.seen[n] == r.row {
+		if r.seen[n] == r.rowNumber {
 			return false
 		}
-		r.seen[n] = r.row
+		r.seen[n] = r.rowNumber
 		r.beginField(knownColumns.byName[n])
 		return true
 	}
@@ -242,8 +242,8 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	}
 	r.customNames = append(r.customNames, name)
 	from := len(r.bytes)
-	r.bytes = text(r.bytes, name)
-	r.spans = append(r.spans, fieldSpan{from: from, value: len(r.bytes)})
+	r.bytes = appendText(r.bytes, name)
+	r.spans = append(r.spans, fieldSpan{start: from, valueStart: len(r.bytes)})
 	return true
 }
 
@@ -267,7 +267,7 @@ func clip(s string, maxBytes int) string {
 
 // beginField writes a field's name.
 func (r *rowEncoder) beginField(c rankedName) {
-	r.spans = append(r.spans, fieldSpan{rank: c.rank, from: len(r.bytes), value: len(r.bytes) + len(c.encoded)})
+	r.spans = append(r.spans, fieldSpan{rank: c.rank, start: len(r.bytes), valueStart: len(r.bytes) + len(c.encoded)})
 	r.bytes = append(r.bytes, c.encoded...)
 }
 
@@ -284,7 +284,7 @@ func (r *rowEncoder) addTime(c rankedName, nanos int64) {
 
 func (r *rowEncoder) addText(c rankedName, v string) {
 	r.beginField(c)
-	r.bytes = text(r.bytes, v)
+	r.bytes = appendText(r.bytes, v)
 }
 
 func (r *rowEncoder) addUint(c rankedName, v uint64) {
@@ -300,14 +300,14 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	if raw != nil && !utf8.Valid(raw) {
 		raw = escapeInvalidUTF8(nil, raw)
 	}
-	if raw == nil && r.seal != nil && !f.Name().Known() { // a number in a custom field may be a phone number
+	if raw == nil && r.encryptor != nil && !f.Name().Known() { // a number in a custom field may be a phone number
 		raw = e.AppendValue(nil, f)
 	}
 	switch {
 	case raw == nil:
 		r.addWordlessValue(func(b []byte) []byte { return e.AppendValue(b, f) })
-	case r.seal != nil:
-		r.addValue(func(b []byte) []byte { return r.seal.Text(b, f.Name(), raw) })
+	case r.encryptor != nil:
+		r.addValue(func(b []byte) []byte { return r.encryptor.Text(b, f.Name(), raw) })
 	default:
 		r.bytes = append(binary.AppendUvarint(r.bytes, uint64(len(raw))), raw...)
 	}
@@ -329,7 +329,7 @@ func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	copy(r.bytes[at:], head[:n])
 }
 
-func text(b []byte, s string) []byte {
+func appendText(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
@@ -357,8 +357,8 @@ func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) [
 		if i > 0 {
 			b = append(b, ',')
 		}
-		if raw := e.Raw(&items[i]); raw != nil && r.seal != nil {
-			r.scratch = r.seal.Text(r.scratch[:0], items[i].Name(), raw)
+		if raw := e.Raw(&items[i]); raw != nil && r.encryptor != nil {
+			r.scratch = r.encryptor.Text(r.scratch[:0], items[i].Name(), raw)
 			b = jsontext.Text(b, r.scratch)
 		} else {
 			b = e.AppendJSONValue(b, &items[i])

@@ -19,10 +19,10 @@ import (
 )
 
 // Serve runs an embedded store as a storage node until ctx ends. It starts the engines itself.
-func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Config) error {
+func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
-		c.proc.flush = storageNodeFlushInterval
+		c.proc.diskFlushInterval = storageNodeFlushInterval
 		prefix := "/" + c.class.name
 		handler := cluster.NewServer(&servedEngine{RoundTripper: c.http.Transport, process: c.proc})
 		handler.Clock = s.cfg.Clock
@@ -35,12 +35,12 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Confi
 		ErrorLog:          slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	group := task.Group{Stop: cancel}
+	defer group.Wait()
 	defer cancel()
-	all.Go(func() { _ = s.Run(ctx) }) // fails only if Config.URL is set
+	group.Go(func() { _ = s.Run(ctx) }) // fails only if Config.URL is set
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	if err := server.Serve(tls.NewListener(listener, key)); ctx.Err() == nil {
+	if err := server.Serve(tls.NewListener(listener, tlsConfig)); ctx.Err() == nil {
 		return err
 	}
 	return nil

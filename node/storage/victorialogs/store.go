@@ -17,8 +17,8 @@ import (
 // RetentionMin is the minimum retention period of logs and events.
 const RetentionMin = 184 * 24 * time.Hour
 
-// Kept holds the retention period of each class of events; 0 means the default.
-type Kept [numClasses]time.Duration
+// RetentionPeriods holds the retention period of each class of events; 0 means the default.
+type RetentionPeriods [numClasses]time.Duration
 
 const numClasses = int(event.ClassAlert) + 1
 
@@ -44,7 +44,7 @@ type Config struct {
 	Dir       string   // directory of the storages; embedded engine only
 	Command   []string // starts this program as an engine; the socket and the engine's flags are appended
 	URL       string   // of a VictoriaLogs cluster; "" = embedded
-	Retention Kept
+	Retention RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
 	// nodes, the embedded engines only merge their responses.
 	Nodes   func() []string
@@ -173,16 +173,16 @@ func (s *Store) Retention(c event.Class) time.Duration { return s.clients[c].cla
 
 // State is the status of one storage, for operators.
 type State struct {
-	Class   string // events, logs, alerts
-	Up      bool
-	Starts  uint64        // number of times that its process has started
-	Last    string        // reason for the last exit; "" = none yet
-	Kept    time.Duration // retention period
-	Used    float64       // used fraction of the volume, 0 to 1
-	Free    int64         // free bytes on the volume
-	Alarm   bool          // the volume is fuller than DiskAlarm
-	Refused uint64        // inserts that the engine did not accept
-	Dropped uint64        // lower bound on rows that an embedded engine accepted and then dropped, from its warnings
+	Class          string // events, logs, alerts
+	Up             bool
+	Starts         uint64        // number of times that its process has started
+	LastExitReason string        // reason for the last exit; "" = none yet
+	Kept           time.Duration // retention period
+	Used           float64       // used fraction of the volume, 0 to 1
+	Free           int64         // free bytes on the volume
+	Alarm          bool          // the volume is fuller than DiskAlarm
+	Refused        uint64        // inserts that the engine did not accept
+	Dropped        uint64        // lower bound on rows that an embedded engine accepted and then dropped, from its warnings
 }
 
 // States returns the state of every storage.

@@ -37,7 +37,7 @@ type streamAssigner struct {
 	names []uint64 // hashed names of the current row
 }
 
-type streamKey struct{ dataset, senders uint64 }
+type streamKey struct{ dataset, senderGroup uint64 }
 
 type stream struct {
 	part  string
@@ -53,7 +53,7 @@ func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	key := streamKey{maphash.String(s.seed, dataset), maphash.String(s.seed, sender) % senderGroups}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	current, added := s.open[key], 0
+	current, newNames := s.open[key], 0
 	s.names = s.names[:0]
 	for len(fields) > 0 {
 		var name []byte
@@ -63,17 +63,17 @@ func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 		s.names = append(s.names, hash)
 		if current != nil {
 			if _, has := current.names[hash]; !has {
-				added++
+				newNames++
 			}
 		}
 	}
-	if current != nil && added == 0 {
+	if current != nil && newNames == 0 {
 		return current.part
 	}
 	if current == nil && len(s.open) >= openStreamsMax {
 		clear(s.open)
 	}
-	if current == nil || len(current.names)+added > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
+	if current == nil || len(current.names)+newNames > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
 		current = &stream{part: rand.Text()[:len(partKnown)], names: map[uint64]struct{}{}}
 		s.open[key] = current
 	}
@@ -94,7 +94,7 @@ const partOffset = 1 + len(columnPart) + 1
 
 // streamTags appends the tags of a stream, sorted by name.
 func streamTags(b []byte, part, dataset, node string) []byte {
-	b = text(text(append(b, 3), columnPart), part)
-	b = text(text(b, columnDataset), dataset)
-	return text(text(b, event.Node.String()), node)
+	b = appendText(appendText(append(b, 3), columnPart), part)
+	b = appendText(appendText(b, columnDataset), dataset)
+	return appendText(appendText(b, event.Node.String()), node)
 }
