@@ -87,7 +87,8 @@ func newClient(baseURL, node string, account uint32, cls classConfig, p *process
 	return c
 }
 
-// call makes one request. The caller closes the body.
+// call makes one POST request, and the caller closes the response body. If body is nil, form is sent as the body;
+// otherwise form goes into the URL.
 func (c *client) call(ctx context.Context, path string, form url.Values, body []byte) (io.ReadCloser, error) {
 	if c.proc != nil && c.proc.generation() == 0 {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrDown)
@@ -159,7 +160,7 @@ func (c *client) encode(b *event.Batch) *rowEncoder {
 	if !c.clock.Trusted() {
 		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
-	// the pool may drop its buffers, and growing one stepwise copies it five times
+	// Preallocate, because the pool may have dropped the buffer, and growing it stepwise would copy it five times.
 	encoder.bytes = slices.Grow(encoder.bytes, min(2*b.Size(), maxPreallocBytes))
 	var e event.Event
 	for i := range b.Len() {
@@ -182,7 +183,8 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 		return nil
 	}
 	form := url.Values{"version": {protocolVersion}}
-	// after a crash, the alert index looks for gaps only near the newest alert that it finds
+	// Ask the engine to write alerts in order, because after a crash the alert index looks for gaps only near the
+	// newest alert that it finds.
 	if c == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}

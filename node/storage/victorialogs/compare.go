@@ -14,14 +14,14 @@ import (
 const HourLayout = "2006010215"
 
 const (
-	// maxComparedRows is how many sequence numbers of a copy are held in memory at once.
+	// maxComparedRows is how many sequence numbers FindMissing holds in memory at once.
 	maxComparedRows = 200_000
 	// Rows are copied in batches of at most these sizes.
 	copyBatchRows  = 5000
 	copyBatchBytes = 2 << 20
 )
 
-// Span selects events that came through the journal of one node.
+// Span selects a range of the events that came through one node's event journal, the write-ahead log that numbers them.
 type Span struct {
 	Class       event.Class
 	Node        string    // site/node
@@ -36,8 +36,9 @@ func (s Span) InHour(hour string) Span {
 	return s
 }
 
-// journalFilter returns a filter that excludes the ledger's alerts, which have small sequence numbers of their own. The
-// journal's numbers start at the current time in microseconds.
+// journalFilter returns a LogsQL filter that matches only events from the event journal. It excludes the alerts that
+// come from the ledger (the site's replicated state), which have small sequence numbers of their own. The journal's
+// numbers start at the current time in microseconds, far above 1<<40.
 func journalFilter(c event.Class) string {
 	if c == event.ClassAlert {
 		return fmt.Sprintf(`!(%s:="alert" %s:range[0,%d))`, columnDataset, columnSequence, uint64(1)<<40)
@@ -143,6 +144,7 @@ func (s *Store) FindMissing(
 	if err != nil || len(missing) == 0 {
 		return err
 	}
+	// Narrow the span to the missing events.
 	span.First, span.Next = math.MaxUint64, 0
 	for n := range missing {
 		span.First = min(span.First, n)
@@ -190,6 +192,7 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 // StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old
 // to be stored under that time again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
+	// The encoder is used only for its choice of a row's time: first as of the event's arrival, and then as of now.
 	var clock rowEncoder
 	at := e.Time
 	if e.Ingest != 0 {

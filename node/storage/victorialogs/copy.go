@@ -21,6 +21,8 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 		if err != nil {
 			return fmt.Errorf("copy an event: read its time: %w", err)
 		}
+		// Encode the row in the engine's binary format (see protocolVersion). It begins with the tenant: an account ID
+		// and project ID 0.
 		b = binary.BigEndian.AppendUint32(b, cl.account)
 		b = binary.BigEndian.AppendUint32(b, 0)
 		fields := appendText(appendText(nil, columnPart), partKnown)
@@ -32,10 +34,13 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 			fields = appendText(appendText(fields, v.Name), v.Text)
 			count++
 		}
+		// Add the helper field that lists the row's mixed-case words, if it has any.
 		if collectMixedCaseWords(&words, fields) {
 			fields = appendText(appendText(fields, logsql.WordsField), string(words.Append(nil)))
 			count++
 		}
+		// The part tag assigns the row to a stream with few distinct field names. It overwrites the placeholder
+		// partKnown, which has the same length.
 		part := cl.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
 		copy(fields[partOffset:], part)
 		stream := streamTags(nil, part, r.Get(columnDataset), r.Get(event.Node.String()))

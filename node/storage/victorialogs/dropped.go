@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// droppedRows parses the number of dropped rows from an engine warning. The sum is a lower bound, because the engine
-// repeats most warnings only every 5 seconds.
+// droppedRows parses the number of dropped rows from an engine warning. A total of these numbers is only a lower bound,
+// because the engine repeats most warnings at most every 5 seconds.
 func droppedRows(warning string) uint64 {
 	if rest, ok := strings.CutPrefix(warning, "ignoring "); ok {
 		if number, _, ok := strings.Cut(rest, " rows in the block"); ok {
@@ -41,6 +41,7 @@ func (d *Days) Count(ctx context.Context, node string, first, next uint64) (map[
 	if next <= first {
 		return days, nil
 	}
+	// Wrap the connection in a temporary Store with one client, at class 0, in order to reuse Store.Query.
 	engine := &client{url: "http://engine", class: classConfig{name: "count"}, http: d.http}
 	if err := engine.do(ctx, "/internal/force_flush", url.Values{}, nil); err != nil {
 		return nil, err

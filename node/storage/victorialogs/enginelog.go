@@ -45,6 +45,8 @@ func (l *engineLog) handleLine(line string) {
 		l.log.Error("the event store's engine has dropped events", "events", n, "says", text)
 		return
 	}
+	// Remember the first error. Only a JSON log entry or the first line of a panic replaces it, so that a stack trace
+	// does not hide the cause.
 	if level >= slog.LevelError &&
 		(l.lastError == "" || strings.HasPrefix(line, "{") || strings.HasPrefix(line, "panic")) {
 		l.lastError = text
@@ -68,7 +70,7 @@ func (l *engineLog) exitError(err error) error {
 // parseLog parses a line of the engine's log. A line that is not JSON is treated as the output of a crash.
 func parseLog(line string) (slog.Level, string) {
 	v, err := fastjson.Parse(line)
-	// written by one of the engine's libraries before logging is set up
+	// One of the engine's libraries writes such plain lines before logging is set up.
 	if err != nil && strings.Contains(line, " INFO: ") {
 		return slog.LevelDebug, line
 	}

@@ -55,6 +55,9 @@ func (p *process) runExpiry(ctx context.Context) {
 	}
 }
 
+// deleteExpiredDays deletes the days that are older than the retention period. A day that has expired only by a system
+// clock that is not yet confirmed is kept, unless the store is nearly full. In that case one such day is deleted per
+// emergencyInterval, and lastEmergency records when.
 func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Time) error {
 	if err := os.RemoveAll(filepath.Join(p.dir, expiredDir)); err != nil {
 		return err

@@ -58,6 +58,7 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Requests go to the pool of storage nodes, which reaches the local engine through Merger.
 	c.proc, c.http.Transport = nil, pool
 	s.procs, s.pools = append(s.procs, p), append(s.pools, pool)
 	return c, nil
@@ -129,12 +130,13 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 // numbers itself, so that the loss of one node does not block new events.
 type Ordered struct {
 	*Store
-	firstUnused [numClasses]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
+	firstUnused [numClasses]atomic.Uint64 // by class: no storage node has this sequence number or a later one; 0 = not known
 }
 
 // Insert calls Store.Insert and tracks the highest sequence number sent.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
+	// A canceled insert may have been stored too.
 	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
 		var e event.Event
 		b.Event(b.Len()-1, &e)
@@ -153,7 +155,8 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 	if err != nil || next != 0 || len(o.pools) == 0 {
 		return stored, err
 	}
-	// Exclude the ledger's alerts, which have their own sequence numbers.
+	// If no event follows last, remember the first unused number. The query excludes the alerts from the ledger (the
+	// site's replicated state), which have their own sequence numbers.
 	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
 		"alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {

@@ -61,7 +61,7 @@ var knownColumns = func() *rankedNames {
 type fieldSpan struct {
 	rank              uint32
 	start, valueStart int
-	noWords           bool // the value is a number, an address or a time, which have no word in mixed case
+	noWords           bool // the value is a number, an address or a time, so it contains no mixed-case word to index
 }
 
 // fieldEnd returns the offset at which field i ends.
@@ -81,6 +81,7 @@ func (r *rowEncoder) sortFields() {
 	begin := r.spans[0].start
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
+	// The bit set holds the ranks in the row. Walk its bits in ascending order, and copy each field back from scratch.
 	for word, set := range r.present {
 		for ; set != 0; set &= set - 1 {
 			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])

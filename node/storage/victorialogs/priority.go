@@ -27,6 +27,7 @@ func (p *process) setLowPriority(low bool) error {
 	}
 	nice := ownNice()
 	if low {
+		// Lower the priority by one step and restore it, to test that restoring is permitted.
 		if setNice(p.pid, min(nice+1, lowPriorityNice)) != nil || setNice(p.pid, nice) != nil {
 			return errPriority
 		}

@@ -20,8 +20,8 @@ import (
 const (
 	socketName = "engine.sock"
 	// DurabilityDelay is how long the engine must keep running for an inserted row to reach the disk. The row waits up
-	// to child.BufferAge for its block, and its part waits up to two flush intervals, which leaves four seconds for
-	// writing.
+	// to child.BufferAge for its block to fill. The engine then holds it in memory for up to two flush intervals, which
+	// leaves four seconds for writing.
 	DurabilityDelay = 15 * time.Second
 	flushInterval   = 3 * time.Second
 	// storageNodeFlushInterval is the flush interval on a storage node, where a row first waits only one second, in the
@@ -71,6 +71,7 @@ func newProcess(cfg Config, cls classConfig, dir string) *process {
 	}
 }
 
+// generation returns how many times the engine has started, or 0 while it is down.
 func (p *process) generation() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()

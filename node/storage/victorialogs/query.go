@@ -30,7 +30,7 @@ type Query struct {
 
 func (q *Query) form() url.Values {
 	f := url.Values{"query": {q.Query}, "extra_filters": q.Only}
-	// the reference time for "_time:5m", which would otherwise be End
+	// Set the reference time for relative filters such as "_time:5m". It would otherwise be End.
 	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
 	if !q.Start.IsZero() {
 		f.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
@@ -83,6 +83,7 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Ro
 	var overlongLine []byte
 	for {
 		line, err := lines.ReadSlice('\n')
+		// Collect the pieces of a line that exceeds the reader's buffer.
 		if errors.Is(err, bufio.ErrBufferFull) && len(overlongLine) < maxResponseBytes {
 			overlongLine = append(overlongLine, line...)
 			continue

@@ -23,9 +23,9 @@ const (
 
 // Replicated holds one or two full copies of the events, each on its own storage nodes.
 type Replicated struct {
-	// Store runs all copies, and sends each search to a complete one.
+	// Store runs the engines of all copies, and sends each search to a copy that lacks no events.
 	*Store
-	// Copies each query one copy, complete or not. Do not call Run on them.
+	// Copies has one Store for each copy, which queries that copy even if it lacks events. Do not call Run on them.
 	Copies []*Store
 
 	routers [numClasses]*cluster.Copies

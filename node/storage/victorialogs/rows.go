@@ -88,12 +88,14 @@ func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 	r.newest = now.Add(time.Hour).UnixNano()
 }
 
-// timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
+// timeOf returns the time under which an event is stored, and reports whether that replaces the event's own time. It
+// chooses the event's time if that is plausible, otherwise the arrival time, otherwise the current time.
 func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
-	// detection used the original time of the capture
+	// An event from a replayed capture keeps the capture's original time, which detection used. It is stored at its
+	// arrival time.
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
-	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is
-	// written.
+	// The allowed lead is measured from the arrival, so that every copy of the event gets the same time, however late
+	// it is written.
 	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
 	switch {
 	case !replayed && !inFuture && e.Time > r.oldest && e.Time <= r.newest:
@@ -113,7 +115,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	rowStart := len(r.bytes)
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
-	b = append(b, 0, 0) // the length of the stream, below 2^14
+	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - streamStart
@@ -122,7 +124,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	countOffset := len(b)
-	b = append(b, 0, 0) // the number of fields, below 2^14
+	b = append(b, 0, 0) // placeholder for the number of fields: a two-byte varint, so below 2^14
 	r.bytes = b
 
 	r.addText(knownColumns.part, partKnown)
@@ -145,18 +147,21 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.addWords()
 	r.bytes[countOffset] = byte(len(r.spans)) | 0x80
 	r.bytes[countOffset+1] = byte(len(r.spans) >> 7)
+	// Only names from the event dictionary have a rank, so only such rows can be sorted here.
 	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
 	}
+	// A row with custom names goes to a stream that has room for them. Its part tag overwrites the placeholder
+	// partKnown in both the stream tags and the first field.
 	fields := r.bytes[countOffset+2:]
 	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
 	copy(r.bytes[streamStart+1+partOffset:], part)
 	copy(fields[partOffset:], part)
 }
 
-// addWords is like collectMixedCaseWords for the current row, but skips values that cannot contain a mixed-case word. It adds
-// logsql.WordsField if needed.
+// addWords adds logsql.WordsField, which lists the mixed-case words of the current row, if there are any. Unlike
+// collectMixedCaseWords, it skips values that cannot contain such a word.
 func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
@@ -171,8 +176,8 @@ func (r *rowEncoder) addWords() {
 	}
 }
 
-// collectMixedCaseWords reads the encoded fields of a row, in which personal data is already encrypted, and reports whether the row
-// needs logsql.WordsField.
+// collectMixedCaseWords reads the encoded fields of a row into words, and reports whether the row needs
+// logsql.WordsField. Personal data in the fields is already encrypted.
 func collectMixedCaseWords(words *logsql.Words, fields []byte) bool {
 	words.Reset()
 	for len(fields) > 0 {
@@ -184,9 +189,9 @@ func collectMixedCaseWords(words *logsql.Words, fields []byte) bool {
 	return !words.Empty()
 }
 
-// addFields appends the event's fields, up to the size limit of the row that starts at offset begin. If a name repeats,
-// the first field wins. Each field is measured after it is written, because encryption and escaping can make it many
-// times longer.
+// addFields appends the event's fields, up to the size limit of the row that starts at offset rowStart. If a name
+// repeats, the first field wins. Each field is measured after it is written, because encryption and escaping can make
+// it many times longer.
 func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
@@ -329,6 +334,7 @@ func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	copy(r.bytes[at:], head[:n])
 }
 
+// appendText appends s with a varint length prefix.
 func appendText(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }

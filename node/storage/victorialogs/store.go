@@ -80,6 +80,7 @@ func (c *Config) Check() error {
 				cls.name, retention/(24*time.Hour), RetentionMin/(24*time.Hour))
 		}
 	}
+	// Exactly one mode must be configured: a URL, or both Command and Dir.
 	if c.Node == "" || c.Logger == nil || (c.URL == "") == (len(c.Command) == 0 || c.Dir == "") {
 		return errors.New("event store: node, logger, and either a URL or a directory with a command are required")
 	}

@@ -10,9 +10,9 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine joins the rows of a stream into blocks, also during merges, and drops a row if its fields and the block's
-// field names together exceed 2,000. So a third stream tag divides the rows of a dataset and node into streams that
-// each have few names.
+// The engine joins the rows of a stream (the rows with equal tags) into blocks, also during merges. It drops a row if
+// the row's fields and the block's field names together exceed 2,000. So besides dataset and node, there is a third
+// tag, "part", which divides the rows into streams that each have few field names.
 const (
 	// columnPart is that tag. The engine requires every tag to be a field too. Searches of every release hide names
 	// that begin with _stream.
@@ -21,9 +21,9 @@ const (
 	// length, logsql.PartBytes.
 	partKnown = "-------------"
 
-	streamNamesMax   = 1000 // no row has more fields than this either
-	streamNamesUsual = 256  // a block costs rows times names, so only wide rows get more
-	senderGroups     = 16   // a sender that keeps using new names rarely ends another sender's stream
+	streamNamesMax   = 1000 // most field names in one stream; no row has more fields than this either
+	streamNamesUsual = 256  // usual limit; a block costs rows times names, so only wide rows get more
+	senderGroups     = 16   // senders are hashed into groups, so one that keeps using new names rarely fills another's stream
 	openStreamsMax   = 1024
 )
 
@@ -73,6 +73,8 @@ func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	if current == nil && len(s.open) >= openStreamsMax {
 		clear(s.open)
 	}
+	// Start a new stream if this one would get too many names. The limit is four times the row's field count, clamped
+	// between streamNamesUsual and streamNamesMax.
 	if current == nil || len(current.names)+newNames > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
 		current = &stream{part: rand.Text()[:len(partKnown)], names: map[uint64]struct{}{}}
 		s.open[key] = current
@@ -83,7 +85,7 @@ func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	return current.part
 }
 
-// cutText splits off a length-prefixed value, as written by the function text.
+// cutText splits off a length-prefixed value, as written by appendText.
 func cutText(b []byte) (value, rest []byte) {
 	size, n := binary.Uvarint(b)
 	return b[n:][:size], b[n:][size:]
@@ -94,6 +96,7 @@ const partOffset = 1 + len(columnPart) + 1
 
 // streamTags appends the tags of a stream, sorted by name.
 func streamTags(b []byte, part, dataset, node string) []byte {
+	// The 3 is the number of tags.
 	b = appendText(appendText(append(b, 3), columnPart), part)
 	b = appendText(appendText(b, columnDataset), dataset)
 	return appendText(appendText(b, event.Node.String()), node)

@@ -16,6 +16,7 @@ func (t *timeFormatter) append(b []byte, nanos int64) []byte {
 	}
 	b = append(b, t.text...)
 	if fraction := uint32(at.Nanosecond()); fraction != 0 {
+		// Write the nine fractional digits from the right. end marks where the trailing zeros begin.
 		digits, end := [10]byte{'.'}, 0
 		for i := len(digits) - 1; i > 0; i-- {
 			digits[i] = byte('0' + fraction%10)
