@@ -20,7 +20,7 @@ var errRow = errors.New("it is cut off or damaged")
 
 // measureRow finds the stream tags and the end of the first row of src without decoding its fields. size is
 // logstorage.EstimatedJSONRowLen of the row, which gets a message of defaultMsg bytes if it has none.
-func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte, ok bool) {
+func measureRow(src []byte, defaultMsgBytes int) (tags []byte, size int, rest []byte, ok bool) {
 	if len(src) < tenantBytes {
 		return nil, 0, nil, false
 	}
@@ -46,14 +46,14 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 		nameBytes := len(name)
 		if nameBytes == 0 || string(name) == messageName {
 			nameBytes = len(messageName)
-			defaultMsg = 0
+			defaultMsgBytes = 0
 		}
 		if len(value) > 0 {
 			size += fieldOverhead + nameBytes + len(value)
 		}
 	}
-	if defaultMsg > 0 {
-		size += fieldOverhead + len(messageName) + defaultMsg
+	if defaultMsgBytes > 0 {
+		size += fieldOverhead + len(messageName) + defaultMsgBytes
 	}
 	return tags, size, rest, true
 }

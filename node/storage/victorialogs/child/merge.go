@@ -40,15 +40,15 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no storage node is named", http.StatusServiceUnavailable)
 		return
 	}
-	current := m.useNodes(nodes)
+	nodesCtx := m.useNodes(nodes)
 	defer m.running.Done()
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	defer context.AfterFunc(current, cancel)()
+	defer context.AfterFunc(nodesCtx, cancel)()
 	// a slow reader must not delay a change of nodes
-	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
+	defer context.AfterFunc(nodesCtx, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
 	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
-	if current.Err() != nil { // the library ends a cancelled search like a finished one
+	if nodesCtx.Err() != nil { // the library ends a cancelled search like a finished one
 		panic(http.ErrAbortHandler)
 	}
 }

@@ -57,15 +57,15 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
 		return fmt.Errorf("notify the parent process: %w", err)
 	}
-	orphaned := make(chan struct{})
+	stdinClosed := make(chan struct{})
 	go func() {
 		_, _ = io.Copy(io.Discard, stdin) // a read error counts as the end of input
-		close(orphaned)
+		close(stdinClosed)
 	}()
 	select {
 	case err := <-ended:
 		return fmt.Errorf("serve %s: %w", args[0], err)
-	case <-orphaned:
+	case <-stdinClosed:
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
