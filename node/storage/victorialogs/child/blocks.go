@@ -22,9 +22,9 @@ const (
 	chunkBytes       = 32 << 10
 )
 
-// blockBuffer passes rows to the engine in full blocks of one stream. By itself, the engine makes a part from the
-// latest rows, so that every stream has a short block in it, which each merge decodes, tokenizes and compresses again.
-// Merges only copy full blocks.
+// blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. The engine stores blocks in
+// immutable "parts", which it merges later. By itself, it makes a part from the latest rows, in which every stream has
+// a short block. Each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
 type blockBuffer struct {
 	store      func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
@@ -82,6 +82,7 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 			b.write(s)
 			s.busy = true
 		}
+		// A size of 0 means that this row has just completed a block.
 		if b.buffered > maxBufferedBytes || ordered && s.size == 0 {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}

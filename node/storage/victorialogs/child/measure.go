@@ -19,7 +19,7 @@ const (
 var errRow = errors.New("it is cut off or damaged")
 
 // measureRow finds the stream tags and the end of the first row of src without decoding its fields. size is
-// logstorage.EstimatedJSONRowLen of the row, which gets a message of defaultMsg bytes if it has none.
+// logstorage.EstimatedJSONRowLen of the row, which gets a default message of length defaultMsgBytes if it has none.
 func measureRow(src []byte, defaultMsgBytes int) (tags []byte, size int, rest []byte, ok bool) {
 	if len(src) < tenantBytes {
 		return nil, 0, nil, false

@@ -53,8 +53,9 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// useNodes registers a request, and switches the library to the given storage nodes if they have changed. The library
-// has one list for the whole process, so running searches are canceled first.
+// useNodes registers a request, and switches the VictoriaLogs library to the given storage nodes ("address=token,...")
+// if they have changed. The library has one list for the whole process, so running searches are canceled first. The
+// returned context ends at the next change of nodes.
 func (m *merger) useNodes(nodes string) context.Context {
 	m.mu.Lock()
 	defer m.mu.Unlock()
