@@ -116,23 +116,23 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Path == pathInsert {
 		return c.insert(r, body)
 	}
-	strict := context.WithValue(r.Context(), gapKey{}, nil)
+	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
-		if err := await(strict, p.firstCheckDone); err != nil {
+		if err := await(strictCtx, p.firstCheckDone); err != nil {
 			return nil, err
 		}
 		if c.gapReason(i) != nil {
 			continue
 		}
-		answer, err := c.sendToCopy(strict, i, r, body)
+		answer, err := c.sendToCopy(strictCtx, i, r, body)
 		if err != nil {
 			failure = err
 			continue
 		}
 		// The pool may have detected data loss during the request.
-		lastChance := i == len(c.pools)-1 && c.gapReason(i) == nil
-		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || lastChance) {
+		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
+		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || isLastCandidate) {
 			return answer, nil
 		}
 		_ = answer.Body.Close() // nothing was written, so the error does not matter
@@ -152,7 +152,7 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 // searchPartially searches the copy that probably has the most events, if the caller allows a partial result.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
 	gap := c.combinedGapReason()
-	gapNote, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
+	reportedGap, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
 	if !allowed || r.URL.Path == pathFlush {
 		return nil, gap
 	}
@@ -163,8 +163,8 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 		}
 	}
 	answer, err := best.RoundTrip(withBody(r.Context(), r, body))
-	if gapNote.Load() == "" || len(c.pools) > 1 {
-		gapNote.Store(gap.Error())
+	if reportedGap.Load() == "" || len(c.pools) > 1 {
+		reportedGap.Store(gap.Error())
 	}
 	return answer, err
 }

@@ -186,7 +186,7 @@ func (p *Pool) rememberNewest(segmentPath string) error {
 
 // detectRollback asks a storage node for the last row that it has written. A directory that was restored from an older
 // copy lacks that row.
-func (p *Pool) detectRollback(ctx context.Context, m *member, at session, box *outbox) error {
+func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, box *outbox) error {
 	file := filepath.Join(box.dir, newestFile)
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -197,8 +197,8 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, at session, box *o
 		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 		defer cancel()
 		key := rowKey{newest.At, newest.Node, newest.Sequence}
-		held, err := p.countStoredRows(ctx, at, []row{{rowKey: key}})
-		if err != nil || held[key] > 0 {
+		stored, err := p.countStoredRows(ctx, sess, []row{{rowKey: key}})
+		if err != nil || stored[key] > 0 {
 			return err
 		}
 	}

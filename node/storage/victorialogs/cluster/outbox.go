@@ -121,17 +121,17 @@ func (o *outbox) markAcked() {
 func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	written := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
-	if n := len(o.segments); n > 0 && written(o.segments[n-1]) {
+	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
+	if n := len(o.segments); n > 0 && releasable(o.segments[n-1]) {
 		err = o.closeFileLocked()
 	}
 	for _, s := range slices.Backward(o.segments) {
-		if written(s) {
+		if releasable(s) {
 			err = errors.Join(err, remember(s.path))
 			break
 		}
 	}
-	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool { return written(s) && os.Remove(s.path) == nil })
+	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool { return releasable(s) && os.Remove(s.path) == nil })
 	return err
 }
 

@@ -404,9 +404,9 @@ func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans := slices.Clone(p.orphans)
 	to := p.pickLocked()
-	unknown := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
+	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
 	p.mu.Unlock()
-	if len(orphans) == 0 || to == nil || unknown {
+	if len(orphans) == 0 || to == nil || anyUnidentified {
 		return nil
 	}
 	to.writeMu.Lock()

@@ -247,14 +247,14 @@ func AllowPartial(ctx context.Context) (context.Context, func() string) {
 // always covers all of them.
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
-	gapNote, partial := ctx.Value(gapKey{}).(*atomic.Value)
+	reportedGap, partialAllowed := ctx.Value(gapKey{}).(*atomic.Value)
 	for retried := false; ; retried = true {
 		up, gap := p.sessions()
-		if len(up) == 0 || gap != nil && !partial {
+		if len(up) == 0 || gap != nil && !partialAllowed {
 			return nil, gap
 		}
 		if gap != nil {
-			gapNote.Store(gap.Error())
+			reportedGap.Store(gap.Error())
 		}
 		list := make([]string, len(up))
 		for i, s := range up {

@@ -57,24 +57,24 @@ func (r *rowReader) text() []byte { return r.take(r.uvarint()) }
 // splitRows reads rows of the form: tenant(8) text(stream) time(8) count (text(name) text(value))…
 func splitRows(b []byte) (rows []row, err error) {
 	for r := (rowReader{rest: b}); len(r.rest) > 0; {
-		one := row{bytes: r.rest}
+		current := row{bytes: r.rest}
 		r.take(8)
 		r.text()
 		at := r.take(8)
 		for fields := r.uvarint(); fields > 0 && !r.bad; fields-- {
 			switch name, value := r.text(), r.text(); string(name) {
 			case columnSequence:
-				one.sequence = string(value)
+				current.sequence = string(value)
 			case event.Node.String():
-				one.node = string(value)
+				current.node = string(value)
 			}
 		}
 		if r.bad {
 			return nil, errDamagedBatch
 		}
-		one.at = int64(binary.BigEndian.Uint64(at))
-		one.bytes = one.bytes[:len(one.bytes)-len(r.rest)]
-		rows = append(rows, one)
+		current.at = int64(binary.BigEndian.Uint64(at))
+		current.bytes = current.bytes[:len(current.bytes)-len(r.rest)]
+		rows = append(rows, current)
 	}
 	return rows, nil
 }
@@ -133,7 +133,7 @@ const resendChunkBytes = 8 << 20
 func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 	defer cancel()
-	held, err := p.countStoredRows(ctx, to, rows)
+	stored, err := p.countStoredRows(ctx, to, rows)
 	if err != nil {
 		return 0, err
 	}
@@ -145,13 +145,13 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 			return 0, err
 		}
 		for key, n := range more {
-			held[key] += n
+			stored[key] += n
 		}
 	}
 	var body []byte
 	for _, r := range rows {
-		if held[r.rowKey] > 0 {
-			held[r.rowKey]--
+		if stored[r.rowKey] > 0 {
+			stored[r.rowKey]--
 			continue
 		}
 		body = append(body, r.bytes...)
@@ -174,18 +174,18 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (map[rowKey]int, error) {
 	begin := int64(math.MaxInt64)
 	end := int64(0)
-	first := uint64(math.MaxUint64)
-	last := uint64(0)
+	minSequence := uint64(math.MaxUint64)
+	maxSequence := uint64(0)
 	for _, r := range rows {
 		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have no sequence number
 		begin = min(begin, r.at)
 		end = max(end, r.at)
-		first = min(first, n)
-		last = max(last, n)
+		minSequence = min(minSequence, n)
+		maxSequence = max(maxSequence, n)
 	}
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
 	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {
-		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, first, last,
+		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, minSequence, maxSequence,
 			event.Node),
 	}}
 	answer, err := p.request(ctx, sess, pathQuery+"?"+form.Encode(), nil)
@@ -193,11 +193,11 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 		return nil, err
 	}
 	defer answer.Close()
-	held := map[rowKey]int{}
+	stored := map[rowKey]int{}
 	for lines := json.NewDecoder(answer); ; {
 		var fields map[string]string
 		if err := lines.Decode(&fields); errors.Is(err, io.EOF) {
-			return held, nil
+			return stored, nil
 		} else if err != nil {
 			return nil, err
 		}
@@ -205,6 +205,6 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 		if err != nil {
 			return nil, err
 		}
-		held[rowKey{when.UnixNano(), fields[event.Node.String()], fields[columnSequence]}]++
+		stored[rowKey{when.UnixNano(), fields[event.Node.String()], fields[columnSequence]}]++
 	}
 }

@@ -90,12 +90,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	token := strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")
-	from, generation := s.session(token)
+	from, generation := s.lookupSession(token)
 	switch {
 	case from == nil:
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 	case r.URL.Path == pathStatus:
-		s.status(w, r, from, "")
+		s.writeStatus(w, r, from, "")
 	case r.URL.Path == pathInsert:
 		s.insert(w, r, from, token)
 	case r.URL.Path == pathFlush, r.URL.Path == pathQuery, r.URL.Path == pathSelect:
@@ -110,7 +110,7 @@ var (
 	errStarting  = errors.New("the storage node is starting")
 )
 
-func (s *Server) session(token string) (*sender, uint64) {
+func (s *Server) lookupSession(token string) (*sender, uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if from := s.sessions[token]; from != nil && from.generation == s.engine.Generation() {
@@ -148,7 +148,7 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 	from.generation = generation
 	s.sessions[token] = from
 	s.mu.Unlock()
-	s.status(w, r, from, token)
+	s.writeStatus(w, r, from, token)
 }
 
 func (s *sender) lock(ctx context.Context) bool {
@@ -194,7 +194,7 @@ func (s *Server) compareClocks(r *http.Request) time.Time {
 	return status.System
 }
 
-func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, session string) {
+func (s *Server) writeStatus(w http.ResponseWriter, r *http.Request, from *sender, session string) {
 	status, err := s.engine.Status()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -212,7 +212,7 @@ func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, to
 		panic(http.ErrAbortHandler)
 	}
 	defer from.unlock()
-	if still, generation := s.session(token); still != nil {
+	if current, generation := s.lookupSession(token); current != nil {
 		// hold the lock until the engine has responded
 		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation)
 		return
