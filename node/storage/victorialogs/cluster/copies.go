@@ -60,6 +60,7 @@ func (c *Copies) lackingMask() (mask uint8) {
 // ReportedBy returns another node of the site that has reported that a copy may lack its events, or "" if there is
 // none.
 func (c *Copies) ReportedBy(copyIndex int) string {
+	// A sender's name begins with its node, up to the first space.
 	self, _, _ := strings.Cut(c.pools[0].cfg.Sender, " ")
 	for _, p := range c.pools {
 		for sender, mask := range p.lackingReports() {
@@ -116,6 +117,7 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Path == pathInsert {
 		return c.insert(r, body)
 	}
+	// Try each complete copy in turn. Hiding gapKey cancels AllowPartial, so a pool fails instead of answering in part.
 	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
@@ -130,7 +132,8 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 			failure = err
 			continue
 		}
-		// The pool may have detected data loss during the request.
+		// Check the copy again, because the pool may have detected data loss during the request. A server error is
+		// passed on only if no other copy is left to try.
 		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
 		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || isLastCandidate) {
 			return answer, nil
@@ -163,6 +166,8 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 		}
 	}
 	answer, err := best.RoundTrip(withBody(r.Context(), r, body))
+	// Tell the caller of AllowPartial why the result is incomplete. A single pool may already have stored its own
+	// reason.
 	if reportedGap.Load() == "" || len(c.pools) > 1 {
 		reportedGap.Store(gap.Error())
 	}
@@ -210,7 +215,7 @@ func (p *Pool) Unreachable() error {
 	return gap
 }
 
-// lackingReports merges Status.Lacking from all storage nodes that are up.
+// lackingReports merges Status.Lacking from all storage nodes that are up. It maps each sender to its lackingMask.
 func (p *Pool) lackingReports() map[string]uint8 {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -32,6 +32,7 @@ func (p *Pool) isSilent() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.members {
+		// A storage node without a session token is down.
 		if m.token == "" || !m.statusRequestedAt.IsZero() && time.Since(m.statusRequestedAt) > silenceLimit {
 			return true
 		}

@@ -193,6 +193,7 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, box 
 		return nil
 	}
 	var newest newestRow
+	// An unreadable record of the last row also counts as a loss.
 	if err == nil && json.Unmarshal(text, &newest) == nil {
 		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 		defer cancel()
@@ -226,7 +227,9 @@ func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	return moveSegments(m.box.dir, dir)
 }
 
-// admitLocked refuses a newly listed storage node whose events are also on the pool's other storage nodes.
+// admitLocked refuses a newly listed storage node whose events are also on the pool's other storage nodes. That is the
+// case if it is superseded, or has served in the other copy, while a current member has not. An admitted storage node
+// is taken off the Removed list.
 func (p *Pool) admitLocked(id string) error {
 	inOtherCopy := func(id string) bool {
 		_, err := os.Stat(filepath.Join(p.cfg.OtherDir, id))
@@ -276,6 +279,8 @@ func Refilling(ctx context.Context) context.Context {
 func (p *Pool) pickForRefillLocked() (*member, error) {
 	if len(p.history.Removed) > 0 {
 		err := p.changeHistoryLocked(func(h *history) {
+			// The events of the removed storage nodes are about to be stored on others, so those become superseded.
+			// This also clears RefillTo.
 			*h = history{Superseded: append(h.Superseded, h.Removed...)}
 		})
 		if err != nil {

@@ -98,6 +98,7 @@ func (o *outbox) add(body []byte) error {
 	return nil
 }
 
+// undo removes body, which must be the batch that was added last.
 func (o *outbox) undo(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

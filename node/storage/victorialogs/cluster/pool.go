@@ -117,6 +117,8 @@ func (p *Pool) Run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
+	// done belongs to the caller of Check that requested this round, if there is one. A repeated error is logged only
+	// once.
 	for done, lastProblem := make(chan struct{}), ""; ; {
 		problem := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
@@ -196,6 +198,7 @@ func (p *Pool) state(m *member) (*outbox, session) {
 func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// Warn only if the storage node was up or had never been contacted, and is not being taken down on purpose.
 	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) &&
 		!errors.Is(err, errResending) {
 		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
@@ -219,6 +222,8 @@ func (p *Pool) retire(m *member) {
 	}
 }
 
+// check runs one round: it updates the list of storage nodes, checks all of them in parallel and adopts orphaned
+// outboxes.
 func (p *Pool) check(ctx context.Context) error {
 	if err := p.syncMembers(p.cfg.Nodes()); err != nil {
 		return err
@@ -233,6 +238,7 @@ func (p *Pool) check(ctx context.Context) error {
 		all.Go(func() { p.checkMember(ctx, m) })
 	}
 	all.Wait()
+	// The call syncs the outboxes that are due.
 	p.Generation()
 	return p.adoptOrphans(ctx)
 }
@@ -268,6 +274,8 @@ func (p *Pool) syncMembers(addresses []string) error {
 		}
 		dir := filepath.Join(p.cfg.Dir, e.Name())
 		address, err := os.ReadFile(filepath.Join(dir, addressFile))
+		// An outbox whose address is not listed is an orphan. If its address file still exists, the removal has not
+		// been recorded yet.
 		if i := slices.Index(addresses, string(address)); i < 0 {
 			orphans = append(orphans, dir)
 			if err == nil {
@@ -289,6 +297,8 @@ func (p *Pool) syncMembers(addresses []string) error {
 	return nil
 }
 
+// checkMember refreshes the status of a storage node that is up, and releases the batches that it has written to disk.
+// It opens a new session with one that is down.
 func (p *Pool) checkMember(ctx context.Context, m *member) {
 	if box, sess := p.state(m); sess.token != "" {
 		requestedAt := time.Now()
@@ -355,6 +365,7 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	return nil
 }
 
+// validID matches a Status.ID, which has the form of a result of rand.Text.
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
 // identify returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
@@ -426,6 +437,7 @@ func (p *Pool) adoptOrphans(ctx context.Context) error {
 	return err
 }
 
+// moveSegments moves the segments of one outbox directory to another, and then deletes the first directory.
 func moveSegments(from, to string) error {
 	paths, err := segmentsIn(from)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

@@ -160,6 +160,7 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 			return err
 		}
 		if to == nil {
+			// All storage nodes that are up are full.
 			if up, _ := p.sessions(); len(up) > 0 {
 				return &statusError{http.StatusTooManyRequests, ""}
 			}
@@ -185,6 +186,8 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	}
 	err = p.insertAt(ctx, to, body)
 	full := hasStatus(err, http.StatusTooManyRequests)
+	// A batch that was clearly refused (the disk is full, or the rows are invalid) is taken out of the outbox again.
+	// After any other error, or if that fails, it stays there and is resent later.
 	if err != nil && (!full && !isRejected(err) || box.undo(body) != nil) {
 		p.markDown(m, err) // it may have the batch, so the batch must not go to another
 		return true, nil
@@ -233,6 +236,8 @@ func (p *Pool) flush(ctx context.Context) error {
 	return err
 }
 
+// gapKey is the context key set by AllowPartial. Its value is an *atomic.Value that receives the reason why a result is
+// incomplete.
 type gapKey struct{}
 
 // AllowPartial returns a context whose searches skip the storage nodes that are down. After a search, the returned

@@ -54,7 +54,8 @@ func (r *rowReader) uvarint() uint64 {
 
 func (r *rowReader) text() []byte { return r.take(r.uvarint()) }
 
-// splitRows reads rows of the form: tenant(8) text(stream) time(8) count (text(name) text(value))…
+// splitRows splits a batch into rows. Each row has an 8-byte tenant, a stream name, an 8-byte time, a field count, and
+// a name and a value for each field. The count is a varint, and all strings are length-prefixed.
 func splitRows(b []byte) (rows []row, err error) {
 	for r := (rowReader{rest: b}); len(r.rest) > 0; {
 		current := row{bytes: r.rest}

@@ -110,6 +110,8 @@ var (
 	errStarting  = errors.New("the storage node is starting")
 )
 
+// lookupSession returns the sender that holds token, and the engine's generation. The sender is nil if the session has
+// ended.
 func (s *Server) lookupSession(token string) (*sender, uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -119,6 +121,7 @@ func (s *Server) lookupSession(token string) (*sender, uint64) {
 	return nil, 0
 }
 
+// open starts a new session for a sender, which ends its previous one. The token is returned in Status.Session.
 func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 	name := r.URL.Query().Get("sender")
 	s.mu.Lock()
@@ -212,6 +215,7 @@ func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, to
 		panic(http.ErrAbortHandler)
 	}
 	defer from.unlock()
+	// The session may have ended while this request waited for the lock.
 	if current, generation := s.lookupSession(token); current != nil {
 		// hold the lock until the engine has responded
 		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation)
@@ -220,6 +224,7 @@ func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, to
 	http.Error(w, errRestarted.Error(), http.StatusConflict)
 }
 
+// forward passes a request to the engine. It answers 409 if the engine has restarted since the given generation.
 func (s *Server) forward(
 	ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, generation uint64,
 ) {
