@@ -195,8 +195,8 @@ func (p *PublicKey) Bytes() []byte { return bytes.Clone(p.raw) }
 func (p *PublicKey) Fingerprint() Fingerprint { return SM3(p.raw) }
 
 // Equal reports whether both are the same point.
-func (p *PublicKey) Equal(o *PublicKey) bool {
-	return p != nil && o != nil && bytes.Equal(p.raw, o.raw)
+func (p *PublicKey) Equal(key *PublicKey) bool {
+	return p != nil && key != nil && bytes.Equal(p.raw, key.raw)
 }
 
 // String returns the fingerprint.

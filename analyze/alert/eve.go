@@ -123,21 +123,21 @@ func (a *Alert) setSides(e *eve) {
 	}
 }
 
-func (a *Alert) setExtra(x *eveExtra) error {
-	a.Detector, a.Indicator, a.Outcome = x.Detector, x.Indicator, ParseOutcome(x.Outcome)
-	if raw, err := hex.DecodeString(x.ID); err != nil || len(raw) != len(a.ID) && x.ID != "" {
-		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", x.ID)
+func (a *Alert) setExtra(extra *eveExtra) error {
+	a.Detector, a.Indicator, a.Outcome = extra.Detector, extra.Indicator, ParseOutcome(extra.Outcome)
+	if raw, err := hex.DecodeString(extra.ID); err != nil || len(raw) != len(a.ID) && extra.ID != "" {
+		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", extra.ID)
 	} else {
 		copy(a.ID[:], raw)
 	}
-	if x.Count > 1 {
-		a.Count = x.Count
+	if extra.Count > 1 {
+		a.Count = extra.Count
 		var err error
-		a.First, err = time.Parse(timestampLayout, x.First)
+		a.First, err = time.Parse(timestampLayout, extra.First)
 		if err != nil {
 			return fmt.Errorf("decode alert: first: %w", err)
 		}
-		a.Last, err = time.Parse(timestampLayout, x.Last)
+		a.Last, err = time.Parse(timestampLayout, extra.Last)
 		if err != nil {
 			return fmt.Errorf("decode alert: last: %w", err)
 		}

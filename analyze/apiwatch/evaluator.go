@@ -127,7 +127,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	text := personal.Plain(pc.response.body)
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
-		return slices.ContainsFunc(pc.parameters, func(p field) bool { return strings.EqualFold(p.value, h.Value) })
+		return slices.ContainsFunc(pc.parameters, func(f field) bool { return strings.EqualFold(f.value, h.Value) })
 	})
 	// isMemberValue reports whether a hit begins a JSON or XML value, rather than appearing within prose.
 	isMemberValue := func(h personal.Hit) bool {

@@ -115,19 +115,19 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 	}
 }
 
-func (pc *parsedCall) checkPassword(v *Verdict, account string, p field) {
-	p.value = tryDecodeBase64(p.value)
+func (pc *parsedCall) checkPassword(v *Verdict, account string, f field) {
+	f.value = tryDecodeBase64(f.value)
 	// A hashed or encrypted password can be neither read nor rated.
-	if dataclass.Scrambled(p.value) {
+	if dataclass.Scrambled(f.value) {
 		return
 	}
 	// Behind a gateway that terminates TLS, the sensor sees plaintext that is not visible outside. A URL is still
 	// written to logs.
-	if p.inURL || pc.request.headers["x-forwarded-proto"] != "https" {
-		v.addVulnerability(PlainPassword, p.name)
+	if f.inURL || pc.request.headers["x-forwarded-proto"] != "https" {
+		v.addVulnerability(PlainPassword, f.name)
 	}
-	if password.Weak(account, p.value) {
-		v.addVulnerability(WeakPassword, p.name)
+	if password.Weak(account, f.value) {
+		v.addVulnerability(WeakPassword, f.name)
 	}
 }
 

@@ -18,9 +18,9 @@ const (
 
 // recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
 func (m *Machine) recentlyServed(now time.Time) bool {
-	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(s OpenPort) bool {
-		return s.Transport == "tcp" && (s.Reached || len(s.Clients) > 0 || !s.Exposed.IsZero()) &&
-			now.Sub(s.Last) < servingGracePeriod
+	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(port OpenPort) bool {
+		return port.Transport == "tcp" && (port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()) &&
+			now.Sub(port.Last) < servingGracePeriod
 	})
 }
 
@@ -45,12 +45,12 @@ func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 }
 
 // canAddService reports whether s fits within the machine's limits on services.
-func (u *update) canAddService(s OpenPort) bool {
+func (u *update) canAddService(port OpenPort) bool {
 	udp := 0
 	for i := range u.Services {
 		if u.Services[i].Transport == "udp" {
 			udp++
 		}
 	}
-	return len(u.Services) < ServicesMax && (!u.sighting.UDPOnly || s.Transport != "udp" || udp < udpServicesMax)
+	return len(u.Services) < ServicesMax && (!u.sighting.UDPOnly || port.Transport != "udp" || udp < udpServicesMax)
 }

@@ -213,36 +213,36 @@ func (u *update) applyService(observed OpenPort) {
 
 // identify records the software at a port. More detail about the same software is not a change, and neither is a
 // different name from another source.
-func (u *update) identify(s *OpenPort, observed OpenPort) {
+func (u *update) identify(port *OpenPort, observed OpenPort) {
 	observed.Product, observed.Version, observed.Source = sanitize(observed.Product), sanitize(observed.Version),
 		cmp.Or(observed.Source, u.sighting.Source)
 	fromTraffic := observed.Source == Traffic
-	otherProtocol := differ(s.Protocol, observed.Protocol) && !fromTraffic && s.Source == observed.Source
-	otherProduct := differ(s.Product, observed.Product) && s.Source == observed.Source
-	otherVersion := s.Product == observed.Product && differ(s.Version, observed.Version)
+	otherProtocol := differ(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
+	otherProduct := differ(port.Product, observed.Product) && port.Source == observed.Source
+	otherVersion := port.Product == observed.Product && differ(port.Version, observed.Version)
 	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
 	// accepted whenever it is recorded in the history.
-	accept := s.Product == "" && (observed.Product != "" || !fromTraffic) ||
-		s.Product == observed.Product && observed.Version != "" && (s.Version == "" || !fromTraffic) ||
-		!fromTraffic && differ(s.Product, observed.Product)
+	accept := port.Product == "" && (observed.Product != "" || !fromTraffic) ||
+		port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic) ||
+		!fromTraffic && differ(port.Product, observed.Product)
 	if otherProtocol || otherProduct || otherVersion {
 		accept = u.recordUnlessRepeat(Turn{
 			What: ServiceChanged,
-			Port: s.Name(),
-			From: s.Software(),
+			Port: port.Name(),
+			From: port.Software(),
 			To:   observed.Software(),
 		})
 	}
 	if accept {
-		u.changed = u.changed || s.Product != observed.Product || s.Version != observed.Version
-		s.Product, s.Version, s.CPE, s.Source = observed.Product, observed.Version, sanitize(observed.CPE), observed.Source
+		u.changed = u.changed || port.Product != observed.Product || port.Version != observed.Version
+		port.Product, port.Version, port.CPE, port.Source = observed.Product, observed.Version, sanitize(observed.CPE), observed.Source
 	}
-	if s.Protocol == "" || accept {
-		u.set(&s.Protocol, observed.Protocol)
+	if port.Protocol == "" || accept {
+		u.set(&port.Protocol, observed.Protocol)
 	}
-	if !differ(s.Print, observed.Print) ||
-		u.recordUnlessRepeat(Turn{What: PrintChanged, Port: s.Name(), From: s.Print, To: sanitize(observed.Print)}) {
-		u.set(&s.Print, observed.Print)
+	if !differ(port.Print, observed.Print) ||
+		u.recordUnlessRepeat(Turn{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}) {
+		u.set(&port.Print, observed.Print)
 	}
 }
 
@@ -265,12 +265,12 @@ func (u *update) recordUnlessRepeat(t Turn) bool {
 // reached before, or that has been unused for a day.
 func (u *update) prune() {
 	sighting := u.sighting
-	u.Services = slices.DeleteFunc(u.Services, func(s OpenPort) bool {
-		quiet := sighting.At.Sub(s.Last)
-		missed := s.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(s.Port) &&
-			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, s) == 0 })
-		if missed && (s.Reached || quiet > 24*time.Hour) || !s.Reached && quiet > staleAfter {
-			u.recordChange(Turn{What: PortClosed, Port: s.Name(), From: s.Software()})
+	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
+		quiet := sighting.At.Sub(port.Last)
+		missed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port) &&
+			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, port) == 0 })
+		if missed && (port.Reached || quiet > 24*time.Hour) || !port.Reached && quiet > staleAfter {
+			u.recordChange(Turn{What: PortClosed, Port: port.Name(), From: port.Software()})
 			return true
 		}
 		return false

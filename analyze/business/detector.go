@@ -94,13 +94,13 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	return d
 }
 
-func (d *Detector) addLogMatcher(first Condition, c logMatcher) {
-	i := slices.IndexFunc(d.logs, func(x logIndex) bool { return x.field[0].text == first.Field })
+func (d *Detector) addLogMatcher(first Condition, matcher logMatcher) {
+	i := slices.IndexFunc(d.logs, func(index logIndex) bool { return index.field[0].text == first.Field })
 	if i < 0 {
 		i, d.logs = len(d.logs), append(d.logs, logIndex{fieldOf(first.Field), map[string][]logMatcher{}})
 	}
 	for _, value := range first.Values {
-		d.logs[i].matchers[value] = append(d.logs[i].matchers[value], c)
+		d.logs[i].matchers[value] = append(d.logs[i].matchers[value], matcher)
 	}
 }
 

@@ -75,9 +75,9 @@ func (l *Losses) Unread(n *Node) { l.unread(n, "") }
 
 func (l *Losses) unread(n *Node, path string) {
 	unreadCount, anyRead := 0, false
-	n.walk(func(c *Node) {
-		anyRead = anyRead || c.read
-		if c.isUnread() {
+	n.walk(func(node *Node) {
+		anyRead = anyRead || node.read
+		if node.isUnread() {
 			unreadCount++
 		}
 	})

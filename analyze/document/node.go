@@ -147,10 +147,10 @@ func (n *Node) Time(paths string) time.Time {
 func (n *Node) Prose(paths string) string {
 	var lines []string
 	for _, top := range n.All(paths) {
-		top.walk(func(c *Node) {
-			if text := strings.TrimSpace(c.text); text != "" && (c == top || c.shape != shapeAttribute) {
+		top.walk(func(node *Node) {
+			if text := strings.TrimSpace(node.text); text != "" && (node == top || node.shape != shapeAttribute) {
 				lines = append(lines, text)
-				c.read = true
+				node.read = true
 			}
 		})
 	}
@@ -161,7 +161,7 @@ func (n *Node) Prose(paths string) string {
 // whole.
 func (n *Node) Skip(paths string) {
 	for _, top := range n.All(paths) {
-		top.walk(func(c *Node) { c.read = true })
+		top.walk(func(node *Node) { node.read = true })
 	}
 }
 

@@ -25,12 +25,12 @@ func (b *patternBudget) isExhausted(now time.Duration) bool {
 }
 
 // charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
-func (b *workerBudget) charge(s *patternBudget, patterns int, from, to time.Duration) {
+func (b *workerBudget) charge(budget *patternBudget, patterns int, from, to time.Duration) {
 	took := min(to-from, budgetSlack/4) // a single stall of the machine is not an overload
 	// Work is charged double, because patterns may use half of the worker's time.
 	b.due = min(max(b.due, from)+2*took, to+2*budgetSlack)
 	if b.due > to+budgetSlack {
 		// The worker is overloaded, so limit this pattern to its even share of a quarter of a core.
-		s.due.Store(max(s.due.Load(), int64(from)) + 4*int64(patterns)*int64(took))
+		budget.due.Store(max(budget.due.Load(), int64(from)) + 4*int64(patterns)*int64(took))
 	}
 }

@@ -11,28 +11,28 @@ import (
 // before issuing a list. Parse cannot reject them, because lists already issued with such entries must still apply, and
 // nodes of earlier releases do not refang.
 func Unmatchable(file, text string) (problems []Problem) {
-	eachLine(file, text, func(x *Indicator, written string, line, column int) {
-		if reason := unmatchable(x, written); reason != "" {
+	eachLine(file, text, func(indicator *Indicator, written string, line, column int) {
+		if reason := unmatchable(indicator, written); reason != "" {
 			problems = append(problems, Problem{File: file, Line: line, Column: column, Reason: reason})
 		}
 	})
 	return problems
 }
 
-func unmatchable(x *Indicator, written string) string {
-	if x.Kind != Domain && x.Kind != URL {
+func unmatchable(indicator *Indicator, written string) string {
+	if indicator.Kind != Domain && indicator.Kind != URL {
 		return ""
 	}
-	meant, ok := threat.ParseObservable(x.Kind.String(), written)
-	host, _, _ := strings.Cut(x.Value, "/")
+	meant, ok := threat.ParseObservable(indicator.Kind.String(), written)
+	host, _, _ := strings.Cut(indicator.Value, "/")
 	switch {
 	case ok && threat.Repair(written) != written:
 		return fmt.Sprintf("%q can never match: write %s", written, meant.Value)
-	case x.Kind == Domain && !ok:
+	case indicator.Kind == Domain && !ok:
 		return fmt.Sprintf(
 			"%q is not a domain name: that has letters, digits, - and _, and its last label begins with a letter",
 			written)
-	case x.Kind == URL &&
+	case indicator.Kind == URL &&
 		(!ok && strings.Contains(host, ".") || strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")):
 		return fmt.Sprintf("%q is not one URL: put a remark behind #, and another value on its own line", written)
 	}

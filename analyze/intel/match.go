@@ -50,9 +50,9 @@ type hit struct {
 // hits holds the matches of one packet, transaction or event, with each indicator at most once.
 type hits []hit
 
-func (h *hits) add(x *Indicator, seen string) {
-	if !slices.ContainsFunc(*h, func(other hit) bool { return other.Kind == x.Kind && other.Value == x.Value }) {
-		*h = append(*h, hit{x, seen})
+func (h *hits) add(indicator *Indicator, seen string) {
+	if !slices.ContainsFunc(*h, func(other hit) bool { return other.Kind == indicator.Kind && other.Value == indicator.Value }) {
+		*h = append(*h, hit{indicator, seen})
 	}
 }
 

@@ -29,15 +29,15 @@ func (p *Problem) Error() string {
 // Parse parses a list. The set holds the valid indicators, and the problems are in line order.
 func Parse(file, text string) (*Set, []Problem) {
 	s := newSet()
-	problems := eachLine(file, text, func(x *Indicator, _ string, _, _ int) {
-		s.add(x) // duplicates are ignored
+	problems := eachLine(file, text, func(indicator *Indicator, _ string, _, _ int) {
+		s.add(indicator) // duplicates are ignored
 	})
 	s.sortNetworks()
 	return s, problems
 }
 
 // eachLine calls visit for each indicator, with its value as written and the position of that value.
-func eachLine(file, text string, visit func(x *Indicator, written string, line, column int)) (problems []Problem) {
+func eachLine(file, text string, visit func(indicator *Indicator, written string, line, column int)) (problems []Problem) {
 	for number := 1; text != ""; number++ {
 		var line string
 		line, text, _ = strings.Cut(text, "\n")

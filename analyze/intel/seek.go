@@ -22,7 +22,7 @@ type Finder interface {
 // is not safe for concurrent use. A port of 0 means unknown.
 type Seeker struct {
 	In    Finder
-	Found func(x *Indicator, seen string)
+	Found func(indicator *Indicator, seen string)
 
 	key []byte
 }

@@ -120,32 +120,32 @@ func (s *Set) each(visit func(*Indicator) bool) {
 }
 
 // add inserts an indicator. It returns false if the value is already present.
-func (s *Set) add(x *Indicator) bool {
-	switch x.Kind {
+func (s *Set) add(indicator *Indicator) bool {
+	switch indicator.Kind {
 	case IP:
-		a, err := netip.ParseAddr(x.Value)
+		a, err := netip.ParseAddr(indicator.Value)
 		if err != nil || s.ips[a] != nil {
 			return false
 		}
-		s.ips[a] = x
+		s.ips[a] = indicator
 	case CIDR:
-		p, err := netip.ParsePrefix(x.Value)
-		if err != nil || !s.addNetwork(p, x) {
+		p, err := netip.ParsePrefix(indicator.Value)
+		if err != nil || !s.addNetwork(p, indicator) {
 			return false
 		}
 	default:
-		m := s.texts[x.Kind]
-		if m[x.Value] != nil {
+		m := s.texts[indicator.Kind]
+		if m[indicator.Value] != nil {
 			return false
 		}
-		m[x.Value] = x
+		m[indicator.Value] = indicator
 	}
 	s.size++
-	s.counts[x.Kind]++
+	s.counts[indicator.Kind]++
 	return true
 }
 
-func (s *Set) addNetwork(p netip.Prefix, x *Indicator) bool {
+func (s *Set) addNetwork(p netip.Prefix, indicator *Indicator) bool {
 	at := slices.IndexFunc(s.networks, func(n network) bool { return n.bits == p.Bits() && n.v4 == p.Addr().Is4() })
 	if at < 0 {
 		s.networks = append(s.networks, network{
@@ -158,7 +158,7 @@ func (s *Set) addNetwork(p netip.Prefix, x *Indicator) bool {
 	if s.networks[at].values[p.Addr()] != nil {
 		return false
 	}
-	s.networks[at].values[p.Addr()] = x
+	s.networks[at].values[p.Addr()] = indicator
 	return true
 }
 

@@ -96,7 +96,7 @@ var measures = []measure{
 	{"response", "overdue", Ticketed, Overdue, 0, 30},
 }
 
-func (m measure) counts(a Marks) bool { return a.Has(m.among|m.with) && a&m.without == 0 }
+func (m measure) counts(marks Marks) bool { return marks.Has(m.among|m.with) && marks&m.without == 0 }
 
 // Chooser returns a predicate for the assets that the named input counts, or that have the named mark. For "" it
 // accepts all.

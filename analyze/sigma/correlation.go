@@ -87,11 +87,11 @@ func (s *Set) linkInputs(r *Rule) string {
 }
 
 // fieldsFor translates the aliases of a correlation into the fields of this rule.
-func (r *Rule) fieldsFor(w *rule.Correlation, names []string) []string {
+func (r *Rule) fieldsFor(correlation *rule.Correlation, names []string) []string {
 	out := slices.Clone(names)
 	for i, name := range names {
 		for _, key := range []string{r.Name, r.ID} {
-			if field := w.Aliases[name][key]; field != "" && key != "" {
+			if field := correlation.Aliases[name][key]; field != "" && key != "" {
 				out[i] = field
 			}
 		}
@@ -119,8 +119,8 @@ func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
 		return b.bindAll(r.feeds)
 	}
-	own := func(f correlationInput) bool { return f.to == r }
-	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(f correlationInput) bool { return !own(f) }))
+	own := func(input correlationInput) bool { return input.to == r }
+	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(input correlationInput) bool { return !own(input) }))
 	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
 }

@@ -74,10 +74,10 @@ type builder struct {
 	fields map[string]slot  // by their event field names
 }
 
-func (b *builder) cond(x *rule.Expr) cond {
-	if x.Op == rule.Is {
-		c := cond{op: rule.Is, atom: b.atom(x.Test)}
-		if more := firewallActionTests(x.Test, b.origin); more != nil {
+func (b *builder) cond(expr *rule.Expr) cond {
+	if expr.Op == rule.Is {
+		c := cond{op: rule.Is, atom: b.atom(expr.Test)}
+		if more := firewallActionTests(expr.Test, b.origin); more != nil {
 			c = cond{op: rule.Or, of: []cond{c}}
 			for _, t := range more {
 				c.of = append(c.of, cond{op: rule.Is, atom: b.atom(t)})
@@ -85,8 +85,8 @@ func (b *builder) cond(x *rule.Expr) cond {
 		}
 		return c
 	}
-	c := cond{op: x.Op}
-	for _, part := range x.Of {
+	c := cond{op: expr.Op}
+	for _, part := range expr.Of {
 		c.of = append(c.of, b.cond(part))
 	}
 	return c

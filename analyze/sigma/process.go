@@ -79,26 +79,26 @@ func (o Origin) condition(r *Rule) *rule.Expr {
 // withoutMissingFields rewrites a condition so that the rule fires only if it would fire for any value of the missing
 // fields. positive is false under an odd number of NOTs. A test of a missing field takes the value that works against a
 // match: false if positive, and true otherwise. It returns nil if all of x takes that value.
-func (o Origin) withoutMissingFields(x *rule.Expr, positive bool) *rule.Expr {
-	switch x.Op {
+func (o Origin) withoutMissingFields(expr *rule.Expr, positive bool) *rule.Expr {
+	switch expr.Op {
 	case rule.Is:
 		// With is the second field of a test that compares two fields.
-		if o.lacks(x.Test.Field) || o.lacks(x.Test.With) {
+		if o.lacks(expr.Test.Field) || o.lacks(expr.Test.With) {
 			return nil
 		}
-		return x
+		return expr
 	case rule.And, rule.Or:
 	default:
 		// The operator is NOT, which flips the polarity.
 		positive = !positive
 	}
-	out := &rule.Expr{Op: x.Op}
-	for _, part := range x.Of {
+	out := &rule.Expr{Op: expr.Op}
+	for _, part := range expr.Of {
 		// A nil operand is false if positive, which decides an AND, and true otherwise, which decides an OR. In the
 		// other two cases it has no effect and is dropped.
 		if c := o.withoutMissingFields(part, positive); c != nil {
 			out.Of = append(out.Of, c)
-		} else if (x.Op == rule.And) == positive {
+		} else if (expr.Op == rule.And) == positive {
 			return nil
 		}
 	}

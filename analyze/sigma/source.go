@@ -304,11 +304,11 @@ func rulesFor(rules []*Rule, o Origin) []*Rule {
 
 // hasAllFields reports whether events of this origin can have every field of a condition. If a field never exists,
 // "not" would be true for all events.
-func (o Origin) hasAllFields(x *rule.Expr) bool {
-	if x.Op != rule.Is {
-		return !slices.ContainsFunc(x.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
+func (o Origin) hasAllFields(expr *rule.Expr) bool {
+	if expr.Op != rule.Is {
+		return !slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
-	for _, field := range []string{x.Test.Field, x.Test.With} {
+	for _, field := range []string{expr.Test.Field, expr.Test.With} {
 		if field != "" &&
 			!slices.ContainsFunc(fieldNames(field, o), func(name string) bool {
 				_, known := event.Lookup(name)

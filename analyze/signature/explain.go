@@ -251,14 +251,14 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 }
 
 // isBetterThan reports whether a got further than b.
-func (a *Attempt) isBetterThan(b *Attempt) bool {
-	if a.Alerted != b.Alerted {
+func (a *Attempt) isBetterThan(attempt *Attempt) bool {
+	if a.Alerted != attempt.Alerted {
 		return a.Alerted
 	}
-	if a.Matched != b.Matched {
+	if a.Matched != attempt.Matched {
 		return a.Matched
 	}
-	return a.stepsHeld > b.stepsHeld
+	return a.stepsHeld > attempt.stepsHeld
 }
 
 // afterMatch appends a step for the result of a match: an alert, or the reason why there was none.

@@ -98,18 +98,18 @@ func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o ru
 }
 
 func (b *builder) otherTests(c *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
-	return addApps(c, byApp, func(k *field.Test) (appTest, error) {
+	return addApps(c, byApp, func(t *field.Test) (appTest, error) {
 		switch {
-		case k.Value == field.ValueNeeded && o.Value == "":
+		case t.Value == field.ValueNeeded && o.Value == "":
 			return appTest{}, errorAt(0, "needs a value")
-		case k.Value == field.ValueNone && o.HasValue:
+		case t.Value == field.ValueNone && o.HasValue:
 			return appTest{}, errorAt(0, "takes no value")
 		}
-		test, err := k.Parse(o.Value)
+		test, err := t.Parse(o.Value)
 		if err != nil {
 			return appTest{}, err
 		}
-		return appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late, until: k.Until, test: test}, nil
+		return appTest{dirs: dirSet(t.Dirs), need: t.Need, late: t.Late, until: t.Until, test: test}, nil
 	})
 }
 

@@ -77,14 +77,14 @@ type patternlessRule struct {
 	need int
 }
 
-func (g *txGroup) addGrowing(t bufferPrefilter) {
+func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 	for i := range g.growing {
-		if g.growing[i].field == t.field {
-			g.growing[i].tables = append(g.growing[i].tables, t)
+		if g.growing[i].field == prefilter.field {
+			g.growing[i].tables = append(g.growing[i].tables, prefilter)
 			return
 		}
 	}
-	g.growing = append(g.growing, growingBuffer{field: t.field, tables: []bufferPrefilter{t}})
+	g.growing = append(g.growing, growingBuffer{field: prefilter.field, tables: []bufferPrefilter{prefilter}})
 }
 
 // group holds the rules and prefilters for the packets of one kind and direction.
@@ -234,7 +234,7 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 
 // addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer
 // has there.
-func (a *assembler) addTx(s *sig, p *part, c prefilterPattern) {
+func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
 	for i := range s.plans {
 		pl := &s.plans[i]
 		f := p.buffer.byApp[pl.app]
@@ -250,7 +250,7 @@ func (a *assembler) addTx(s *sig, p *part, c prefilterPattern) {
 				a.patterns[key] = b
 				a.parts[key] = *p
 			}
-			b.AddWithin(c.pattern, s.num, c.from, c.to)
+			b.AddWithin(pattern.pattern, s.num, pattern.from, pattern.to)
 		}
 	}
 }

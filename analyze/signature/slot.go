@@ -103,8 +103,8 @@ func classifyPorts(sets []*address.Ports) portClasses {
 }
 
 // add registers a rule's pattern.
-func (s *slot) add(x *sig, c prefilterPattern) {
-	if p, ok := prefilter.Prepare(c.pattern, x.num, c.from, c.to); ok {
+func (s *slot) add(x *sig, pattern prefilterPattern) {
+	if p, ok := prefilter.Prepare(pattern.pattern, x.num, pattern.from, pattern.to); ok {
 		s.entries = append(s.entries, slotEntry{p, x})
 	}
 }
@@ -127,7 +127,7 @@ func (s *slot) finish() {
 }
 
 // build makes a table of the n entries that fit, nil when there are none.
-func (s *slot) build(cache *prefilter.Cache, n int, fits func(x *sig) bool) *prefilter.Table {
+func (s *slot) build(cache *prefilter.Cache, n int, fits func(s *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
 	b.Grow(n)
 	for i := range s.entries {

@@ -94,14 +94,14 @@ func (s Stats) Total() int64 {
 }
 
 // Add returns the counters of two workers together.
-func (s Stats) Add(t Stats) Stats {
-	s.Most += t.Most
+func (s Stats) Add(stats Stats) Stats {
+	s.Most += stats.Most
 	for u := range s.Held {
-		s.Held[u] += t.Held[u]
+		s.Held[u] += stats.Held[u]
 	}
-	s.Peak += t.Peak
-	s.Times += t.Times
-	s.Bytes += t.Bytes
+	s.Peak += stats.Peak
+	s.Times += stats.Times
+	s.Bytes += stats.Bytes
 	return s
 }
 

@@ -178,16 +178,16 @@ func (s *Sender) Left() bool { return s.evicted.Load() }
 func (s *Sender) Back() bool { return s.evicted.Load() && s.evicted.CompareAndSwap(true, false) }
 
 // Add adds another sender's counters to s.
-func (s *SenderStatus) Add(o SenderStatus) {
-	s.Lines = s.Lines + o.Lines
-	s.Bytes = s.Bytes + o.Bytes
-	s.Shed = s.Shed + o.Shed
-	s.Cut = s.Cut + o.Cut
-	s.Unread = s.Unread + o.Unread
-	if o.Last.After(s.Last) {
-		s.Last = o.Last
+func (s *SenderStatus) Add(status SenderStatus) {
+	s.Lines = s.Lines + status.Lines
+	s.Bytes = s.Bytes + status.Bytes
+	s.Shed = s.Shed + status.Shed
+	s.Cut = s.Cut + status.Cut
+	s.Unread = s.Unread + status.Unread
+	if status.Last.After(s.Last) {
+		s.Last = status.Last
 	}
-	for _, f := range o.Faults {
+	for _, f := range status.Faults {
 		at := slices.IndexFunc(s.Faults, func(have Fault) bool { return have.Kind == f.Kind })
 		if at < 0 {
 			s.Faults = append(s.Faults, f)

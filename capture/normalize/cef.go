@@ -164,10 +164,10 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 
 // unescapeCEF removes the backslash escapes from v. A backslash before a character that is not in escapes shows that
 // the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are removed.
-func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span {
-	text := ps.text(v)
+func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span {
+	text := ps.text(s)
 	if bytes.IndexByte(text, '\\') < 0 {
-		return v
+		return s
 	}
 	escaped := func(i int) bool {
 		return i < len(text) &&

@@ -14,18 +14,18 @@ type csvStep struct {
 func (c *compiler) compileCSV(n yamlNode) step {
 	s := &csvStep{from: slotMessage, separator: ",", quote: '"'}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from":    func(v yamlNode) { s.from = c.slot(v, c.text(v)) },
-		"between": func(v yamlNode) { s.separator = c.text(v) },
-		"quote": func(v yamlNode) {
+		"from":    func(node yamlNode) { s.from = c.slot(node, c.text(node)) },
+		"between": func(node yamlNode) { s.separator = c.text(node) },
+		"quote": func(node yamlNode) {
 			s.quote = 0
-			if q := c.text(v); q != "" {
+			if q := c.text(node); q != "" {
 				s.quote = q[0]
 			}
 		},
-		"least": func(v yamlNode) { s.minColumns = c.number(v) },
-		"columns": func(v yamlNode) {
-			for _, name := range c.texts(v) {
-				s.slots = append(s.slots, c.slot(v, name))
+		"least": func(node yamlNode) { s.minColumns = c.number(node) },
+		"columns": func(node yamlNode) {
+			for _, name := range c.texts(node) {
+				s.slots = append(s.slots, c.slot(node, name))
 			}
 		},
 	})

@@ -15,7 +15,7 @@ func (c *compiler) compileForwarded(n yamlNode) step {
 		ip:        c.slot(n, "ip"),
 		user:      c.slot(n, "user"),
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"host": func(v yamlNode) { s.host = c.slot(v, c.text(v)) }})
+	c.dispatchMembers(n, map[string]func(yamlNode){"host": func(node yamlNode) { s.host = c.slot(node, c.text(node)) }})
 	return s
 }
 

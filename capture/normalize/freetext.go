@@ -22,7 +22,7 @@ func (c *compiler) compileFreeText(n yamlNode) step {
 		verdict: c.slot(n, "@said"),
 		user:    c.slot(n, "@user"),
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.slot = c.slot(v, c.text(v)) }})
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.slot = c.slot(node, c.text(node)) }})
 	return s
 }
 

@@ -21,8 +21,8 @@ type passthroughRule struct{ path, to string }
 func (c *compiler) compileJSON(n yamlNode) step {
 	j := &jsonStep{from: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(v yamlNode) { j.from = c.slot(v, c.text(v)) },
-		"rest": func(v yamlNode) { j.rest = c.compilePassthroughRules(v) },
+		"from": func(node yamlNode) { j.from = c.slot(node, c.text(node)) },
+		"rest": func(node yamlNode) { j.rest = c.compilePassthroughRules(node) },
 	})
 	return j
 }

@@ -8,11 +8,11 @@ const leftoverMax = 64
 
 // addLeftover records a pair to be written under its own name, unless a field later consumes it verbatim. It ignores
 // keys with other than word characters, which are really fragments of free text.
-func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
-	for !v.empty() && ps.text(v)[0] == ' ' {
-		v.from++
+func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
+	for !s.empty() && ps.text(s)[0] == ' ' {
+		s.from++
 	}
-	if v.empty() || isPlaceholder(ps.text(v)) {
+	if s.empty() || isPlaceholder(ps.text(s)) {
 		return
 	}
 	for _, c := range k.name {
@@ -29,7 +29,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 			return
 		}
 	}
-	ps.addExtra(rest, k.name, v)
+	ps.addExtra(rest, k.name, s)
 	if len(ps.extras) > before {
 		ps.extras[before].slot = k.slot
 		ps.extras[before].isLeftover = true

@@ -69,7 +69,7 @@ func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 
 // compileMapping compiles one source of a target. The source is either "=constant", or slot names followed by
 // modifiers. "a|b" takes the first usable slot, and "a+b" joins the slots.
-func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool) {
+func (c *compiler) compileMapping(m yamlMember, node yamlNode) (fieldMapping, bool) {
 	mapping := fieldMapping{target: c.target(m.keyNode, m.key), to: destinations[m.key]}
 	typ := event.TypeText
 	if mapping.to == toField {
@@ -84,17 +84,17 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 		}
 	}
 	mapping.as = defaultKind(m.key, typ)
-	text := c.text(v)
+	text := c.text(node)
 	if constant, ok := strings.CutPrefix(text, "="); ok {
 		mapping.constant = []string{constant}
 		if mapping.list {
 			mapping.constant = strings.Split(constant, ",")
 		}
-		return mapping, c.checkConstant(&mapping, v)
+		return mapping, c.checkConstant(&mapping, node)
 	}
 	words := strings.Fields(text)
 	if len(words) == 0 {
-		c.fail(v.errorf("%s: expected a slot or =text", m.key))
+		c.fail(node.errorf("%s: expected a slot or =text", m.key))
 		return mapping, false
 	}
 	separator := "|"
@@ -102,9 +102,9 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 		separator, mapping.joined = "+", true
 	}
 	for name := range strings.SplitSeq(words[0], separator) {
-		mapping.slots = append(mapping.slots, c.slot(v, name))
+		mapping.slots = append(mapping.slots, c.slot(node, name))
 	}
-	if hasType := c.compileModifiers(&mapping, v, m.key, words[1:]); !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
+	if hasType := c.compileModifiers(&mapping, node, m.key, words[1:]); !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
 		name := tablesByTarget[m.key]
 		mapping.table = c.tables[name]
 	}
@@ -113,7 +113,7 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 
 // compileModifiers compiles the transforms, type and table that follow the slot names. It reports whether a type was
 // given.
-func (c *compiler) compileModifiers(mapping *fieldMapping, v yamlNode, target string, words []string) (hasType bool) {
+func (c *compiler) compileModifiers(mapping *fieldMapping, node yamlNode, target string, words []string) (hasType bool) {
 	for i, word := range words {
 		// An older pack may define a table named "username", which takes precedence over the transform.
 		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) {
@@ -130,7 +130,7 @@ func (c *compiler) compileModifiers(mapping *fieldMapping, v yamlNode, target st
 			case k == asDuration:
 				unit, err := time.ParseDuration("1" + rest)
 				if err != nil {
-					c.fail(v.errorf("%s: a duration needs the unit of its numbers: ns, us, ms, s, m, h", target))
+					c.fail(node.errorf("%s: a duration needs the unit of its numbers: ns, us, ms, s, m, h", target))
 				}
 				mapping.unit = float64(unit)
 				return hasType
@@ -140,18 +140,18 @@ func (c *compiler) compileModifiers(mapping *fieldMapping, v yamlNode, target st
 		name := word
 		if word == "table" {
 			if i+1 == len(words) {
-				c.fail(v.errorf("%s: which table?", target))
+				c.fail(node.errorf("%s: which table?", target))
 				return hasType
 			}
 			name = words[i+1]
 		}
 		mapping.table = c.tables[name]
 		if mapping.table == nil {
-			c.fail(v.errorf("%s: %q is neither a type nor a table of this pack", target, name))
+			c.fail(node.errorf("%s: %q is neither a type nor a table of this pack", target, name))
 		} else if mapping.to == toSeverity {
 			for _, g := range mapping.table.texts[1:] {
 				if _, ok := severityByName[g]; !ok {
-					c.fail(v.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, g))
+					c.fail(node.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, g))
 				}
 			}
 		}
@@ -160,7 +160,7 @@ func (c *compiler) compileModifiers(mapping *fieldMapping, v yamlNode, target st
 	return hasType
 }
 
-func (c *compiler) checkConstant(mapping *fieldMapping, v yamlNode) bool {
+func (c *compiler) checkConstant(mapping *fieldMapping, node yamlNode) bool {
 	text := mapping.constant[0]
 	ok := true
 	switch mapping.to {
@@ -172,7 +172,7 @@ func (c *compiler) checkConstant(mapping *fieldMapping, v yamlNode) bool {
 		ok = false
 	}
 	if !ok {
-		c.fail(v.errorf("%q cannot stand here", "="+text))
+		c.fail(node.errorf("%q cannot stand here", "="+text))
 	}
 	return ok
 }

@@ -219,8 +219,8 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 		name := c.text(m.value)
 		for _, other := range all {
 			theirs, _ := other.members() // errors are reported when that pack is compiled
-			if !slices.ContainsFunc(theirs, func(t yamlMember) bool {
-				return t.key == "pack" && t.value.isText(name)
+			if !slices.ContainsFunc(theirs, func(member yamlMember) bool {
+				return member.key == "pack" && member.value.isText(name)
 			}) {
 				continue
 			}

@@ -38,25 +38,25 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	}
 	var freeTextKeys []string
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from":    func(v yamlNode) { p.from = c.slot(v, c.text(v)) },
-		"between": func(v yamlNode) { p.separators = c.texts(v) },
-		"is":      func(v yamlNode) { p.assignOps = c.texts(v) },
-		"quote":   func(v yamlNode) { p.quote = c.text(v) },
-		"end":     func(v yamlNode) { p.terminators = c.text(v) },
-		"long":    func(v yamlNode) { freeTextKeys = c.texts(v) },
-		"also":    func(v yamlNode) { p.altSeparator = c.text(v) },
-		"lengths": func(v yamlNode) { p.lengths = c.boolean(v) },
-		"least":   func(v yamlNode) { p.minPairs = c.number(v) },
-		"keys": func(v yamlNode) {
-			for _, name := range c.texts(v) {
-				c.slot(v, name)
+		"from":    func(node yamlNode) { p.from = c.slot(node, c.text(node)) },
+		"between": func(node yamlNode) { p.separators = c.texts(node) },
+		"is":      func(node yamlNode) { p.assignOps = c.texts(node) },
+		"quote":   func(node yamlNode) { p.quote = c.text(node) },
+		"end":     func(node yamlNode) { p.terminators = c.text(node) },
+		"long":    func(node yamlNode) { freeTextKeys = c.texts(node) },
+		"also":    func(node yamlNode) { p.altSeparator = c.text(node) },
+		"lengths": func(node yamlNode) { p.lengths = c.boolean(node) },
+		"least":   func(node yamlNode) { p.minPairs = c.number(node) },
+		"keys": func(node yamlNode) {
+			for _, name := range c.texts(node) {
+				c.slot(node, name)
 			}
 		},
-		"rest": func(v yamlNode) {
-			p.rest = passthroughRule{"", c.text(v)}
+		"rest": func(node yamlNode) {
+			p.rest = passthroughRule{"", c.text(node)}
 			p.keepRest = true
 		},
-		"left": func(v yamlNode) { p.leftoversOnly = c.boolean(v) },
+		"left": func(node yamlNode) { p.leftoversOnly = c.boolean(node) },
 	})
 	for _, s := range append(p.separators, p.assignOps...) {
 		if s == "" {

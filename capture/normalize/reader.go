@@ -115,7 +115,7 @@ func (r *Reader) Structured() bool {
 }
 
 // Listen makes the Reader record a trace of the following lines in x.
-func (r *Reader) Listen(x *Explanation) { r.state.listener = x }
+func (r *Reader) Listen(explanation *Explanation) { r.state.listener = explanation }
 
 // setTime sets the event's time to one that a pack has parsed.
 func (ps *parseState) setTime(at time.Time, zoned bool) {

@@ -18,12 +18,12 @@ type regexStep struct {
 func (c *compiler) compileRegex(n yamlNode) step {
 	x := &regexStep{from: slotMessage}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(v yamlNode) { x.from = c.slot(v, c.text(v)) },
-		"find": func(v yamlNode) {
-			source := c.text(v)
+		"from": func(node yamlNode) { x.from = c.slot(node, c.text(node)) },
+		"find": func(node yamlNode) {
+			source := c.text(node)
 			find, err := regexp.Compile(source)
 			if err != nil {
-				c.fail(v.errorf("%w", err))
+				c.fail(node.errorf("%w", err))
 				return
 			}
 			x.re = find
@@ -33,7 +33,7 @@ func (c *compiler) compileRegex(n yamlNode) step {
 			for _, name := range find.SubexpNames() {
 				slot := 0
 				if name != "" {
-					slot = c.slot(v, name)
+					slot = c.slot(node, name)
 				}
 				x.slots = append(x.slots, slot)
 			}

@@ -13,8 +13,8 @@ const (
 func (c *compiler) compileSides(n yamlNode) step {
 	p := &sidesStep{}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"client": func(v yamlNode) { p.client = c.slot(v, c.text(v)) },
-		"server": func(v yamlNode) { p.server = c.slot(v, c.text(v)) },
+		"client": func(node yamlNode) { p.client = c.slot(node, c.text(node)) },
+		"server": func(node yamlNode) { p.server = c.slot(node, c.text(node)) },
 	})
 	if p.client == 0 || p.server == 0 {
 		c.fail(n.errorf("sides needs the slots of client and server"))

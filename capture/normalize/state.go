@@ -80,21 +80,21 @@ func (ps *parseState) scratchSpan(start int) span {
 }
 
 // setSlot fills a slot if it is empty, so the first value wins.
-func (ps *parseState) setSlot(slot int, v span) {
+func (ps *parseState) setSlot(slot int, s span) {
 	if ps.slots[slot].empty() {
-		ps.slots[slot] = v
+		ps.slots[slot] = s
 	}
 }
 
 // addExtra records a member that a passthrough rule covers. With a nil rule, it records a member that has no slot, and
 // only while tracing.
-func (ps *parseState) addExtra(rest *passthroughRule, name []byte, v span) {
-	if rest == nil && ps.listener == nil || v.empty() || len(ps.extras) >= extrasMax {
+func (ps *parseState) addExtra(rest *passthroughRule, name []byte, s span) {
+	if rest == nil && ps.listener == nil || s.empty() || len(ps.extras) >= extrasMax {
 		return
 	}
 	start := len(ps.scratch)
 	ps.scratch = append(ps.scratch, name...)
-	ps.extras = append(ps.extras, extraMember{rest: rest, name: ps.scratchSpan(start), value: v})
+	ps.extras = append(ps.extras, extraMember{rest: rest, name: ps.scratchSpan(start), value: s})
 }
 
 // unsafeString and unsafeBytes convert between bytes and strings without copying. The result of unsafeBytes must not be

@@ -21,7 +21,7 @@ type winEventStep struct {
 
 func (c *compiler) compileWinEvent(n yamlNode) step {
 	s := &winEventStep{from: slotMessage, keys: c.keys}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.from = c.slot(v, c.text(v)) }})
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.from = c.slot(node, c.text(node)) }})
 	s.xmlParser = &xmlStep{from: s.from, keys: newKeyIndex(&caseSensitiveMap), rest: []passthroughRule{{"", "x"}}}
 	return s
 }
@@ -75,7 +75,7 @@ func (c *compiler) compileWinText(n yamlNode) step {
 		provider: c.slot(n, "winlog.provider_name"),
 		keys:     c.keys,
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.from = c.slot(v, c.text(v)) }})
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.from = c.slot(node, c.text(node)) }})
 	return s
 }
 

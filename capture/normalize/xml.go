@@ -19,8 +19,8 @@ type xmlStep struct {
 func (c *compiler) compileXML(n yamlNode) step {
 	m := &xmlStep{from: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(v yamlNode) { m.from = c.slot(v, c.text(v)) },
-		"rest": func(v yamlNode) { m.rest = c.compilePassthroughRules(v) },
+		"from": func(node yamlNode) { m.from = c.slot(node, c.text(node)) },
+		"rest": func(node yamlNode) { m.rest = c.compilePassthroughRules(node) },
 	})
 	return m
 }

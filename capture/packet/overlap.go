@@ -80,20 +80,20 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 }
 
 // insertPart inserts a part in sorted order, after any parts with the same start.
-func (t *fragTracker) insertPart(q fragPart) {
-	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > q.start })
-	t.longest = max(t.longest, q.end-q.start)
+func (t *fragTracker) insertPart(part fragPart) {
+	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > part.start })
+	t.longest = max(t.longest, part.end-part.start)
 	t.parts = append(t.parts, fragPart{})
 	copy(t.parts[at+1:], t.parts[at:])
-	t.parts[at] = q
-	if q.start <= t.contiguous && q.end > t.contiguous {
+	t.parts[at] = part
+	if part.start <= t.contiguous && part.end > t.contiguous {
 		t.contiguous = t.contiguousEnd(at, t.contiguous, 0)
 	}
-	if q.start <= t.deliverableContiguous && q.end > t.deliverableContiguous {
+	if part.start <= t.deliverableContiguous && part.end > t.deliverableContiguous {
 		t.deliverableContiguous = t.contiguousEnd(at, t.deliverableContiguous, t.maxTTL)
 	}
-	if !Dies(q.ttl, t.maxTTL) {
-		t.deliverableEnd = max(t.deliverableEnd, q.end)
+	if !Dies(part.ttl, t.maxTTL) {
+		t.deliverableEnd = max(t.deliverableEnd, part.end)
 	}
 }
 

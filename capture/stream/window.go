@@ -59,12 +59,12 @@ func (w *window) slice(from, to int64) []byte {
 	return w.data[w.head+int(from-w.base) : w.head+int(to-w.base)]
 }
 
-func (w *window) release(b *pool) {
+func (w *window) release(p *pool) {
 	w.base = w.end()
-	b.put(w.data)
+	p.put(w.data)
 	w.data, w.head = nil, 0
 	for i := range w.early {
-		b.put(w.early[i].buf)
+		p.put(w.early[i].buf)
 		w.early[i] = segment{}
 	}
 	w.early, w.earlyBytes = w.early[:0], 0
@@ -201,7 +201,7 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 // drain appends the early segments that have become contiguous after a segment of the given rank. Where they overlap
 // it, the lower rank wins, and in a tie the segment that arrived first. It reports whether an overlap had different
 // bytes.
-func (w *window) drain(rank int64, c *Config, b *pool) (differs bool) {
+func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 	n := 0
 	for n < len(w.early) {
 		s := &w.early[n]
@@ -222,13 +222,13 @@ func (w *window) drain(rank int64, c *Config, b *pool) (differs bool) {
 			s.data, s.off = s.data[m:], s.off+m
 		}
 		if len(s.data) > 0 {
-			if !w.reserve(len(s.data), c, b) {
+			if !w.reserve(len(s.data), c, p) {
 				break
 			}
 			w.push(s.off, s.rank, s.data)
 		}
 		w.earlyBytes -= cap(s.buf)
-		b.put(s.buf)
+		p.put(s.buf)
 		n++
 	}
 	if n > 0 {
@@ -301,8 +301,8 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (ins
 }
 
 // appendCopy appends a copy of a segment to the list; false when there is no memory for it.
-func (w *window) appendCopy(list []segment, s segment, b *pool) ([]segment, bool) {
-	s.buf = b.get(len(s.data))
+func (w *window) appendCopy(list []segment, s segment, p *pool) ([]segment, bool) {
+	s.buf = p.get(len(s.data))
 	if s.buf == nil {
 		return list, false
 	}
@@ -329,7 +329,7 @@ func (w *window) splice(from, to int, list []segment) {
 }
 
 // reserve ensures capacity for n more bytes, and reports whether it succeeded.
-func (w *window) reserve(n int, c *Config, b *pool) bool {
+func (w *window) reserve(n int, c *Config, p *pool) bool {
 	if len(w.data)+n <= cap(w.data) {
 		return true
 	}
@@ -342,7 +342,7 @@ func (w *window) reserve(n int, c *Config, b *pool) bool {
 		w.head = 0
 		return true
 	}
-	grown := b.get(live + n)
+	grown := p.get(live + n)
 	if grown == nil {
 		if live+n <= cap(w.data) {
 			w.data = w.data[:copy(w.data, w.data[w.head:])]
@@ -352,13 +352,13 @@ func (w *window) reserve(n int, c *Config, b *pool) bool {
 		return false
 	}
 	grown = append(grown, w.data[w.head:]...)
-	b.put(w.data)
+	p.put(w.data)
 	w.data, w.head = grown, 0
 	return true
 }
 
 // trim releases the bytes that neither the parser nor the look-back needs.
-func (w *window) trim(c *Config, b *pool) {
+func (w *window) trim(c *Config, p *pool) {
 	keep := w.end()
 	if !w.appOff {
 		keep = min(keep, w.app)
@@ -374,12 +374,12 @@ func (w *window) trim(c *Config, b *pool) {
 	w.base = keep
 	live := len(w.data) - w.head
 	if live == 0 {
-		b.put(w.data)
+		p.put(w.data)
 		w.data, w.head = nil, 0
 	} else if cap(w.data) >= 8*live && cap(w.data) > 4096 {
-		if small := b.get(live); small != nil {
+		if small := p.get(live); small != nil {
 			small = append(small, w.data[w.head:]...)
-			b.put(w.data)
+			p.put(w.data)
 			w.data, w.head = small, 0
 		}
 	}
@@ -397,14 +397,14 @@ func (w *window) dropDeliveredSpans() {
 }
 
 // skip moves past a hole of n bytes at the end; everything contiguous must have been consumed or given up.
-func (w *window) skip(n int64, c *Config, b *pool) {
+func (w *window) skip(n int64, c *Config, p *pool) {
 	w.base = w.end() + n
-	b.put(w.data)
+	p.put(w.data)
 	w.data, w.head = nil, 0
 	w.suspect = w.suspect[:0]
 	w.app = w.base
 	w.raw = w.base
 	w.delivered = w.base
 	w.gap = true
-	w.drain(0, c, b)
+	w.drain(0, c, p)
 }

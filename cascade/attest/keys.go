@@ -68,8 +68,8 @@ func (s *Service) loadKey(name string) (*key, error) {
 	own := parseChain(encodeChain(current))
 	var below [][]byte
 	for _, c := range parseChain(r.Data) {
-		if i := slices.IndexFunc(own, func(o *identity.Certificate) bool {
-			return o.Site() == c.Site() && o.PublicKey().Equal(c.PublicKey())
+		if i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
+			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
 		}); i >= 0 {
 			if k := s.verifyChain(encodeChain(append(below, current[i:]...))); k != nil {
 				return k, nil

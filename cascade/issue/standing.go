@@ -84,15 +84,15 @@ func (d *DocumentInfo) standingAt(at Place) Standing {
 
 // evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
 // be in force.
-func (d *DocumentInfo) evaluateVersion(v *wire.Document, terms *wire.Terms, at Place) (wire.State, string) {
+func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, at Place) (wire.State, string) {
 	held := d.Hold != nil && at.Runs != nil
 	// The version that a hold pins does not wait for its roll-out wave.
-	pinned := held && v.GetVersion() == d.Hold.Version
+	pinned := held && document.GetVersion() == d.Hold.Version
 	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
-	case held && v.GetVersion() > d.Hold.Version:
+	case held && document.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
-	case !pinned && !d.rolloutReached(v, terms.Rollout, at.Site):
+	case !pinned && !d.rolloutReached(document, terms.Rollout, at.Site):
 		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, at.Site)+1)
 	case at.Now.UnixNano() < terms.NotBefore:
 		return wire.StateWaiting, "until " + stamp(terms.NotBefore)
@@ -100,7 +100,7 @@ func (d *DocumentInfo) evaluateVersion(v *wire.Document, terms *wire.Terms, at P
 		return wire.StateEnded, "withdrawn"
 	case terms.NotAfter != 0 && at.Now.UnixNano() >= terms.NotAfter:
 		return wire.StateEnded, "expired at " + stamp(terms.NotAfter)
-	case !AppliesTo(at.Tree, v, at.Site):
+	case !AppliesTo(at.Tree, document, at.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
 	for _, need := range terms.Needs {
@@ -117,14 +117,14 @@ func (d *DocumentInfo) evaluateVersion(v *wire.Document, terms *wire.Terms, at P
 
 // rolloutReached reports whether a version's roll-out has reached site. An abandoned roll-out reaches no site, so that
 // no node falls back to its version.
-func (d *DocumentInfo) rolloutReached(v *wire.Document, r *wire.Rollout, site identity.Site) bool {
-	if !Unfinished(v, d.Progress) {
+func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, site identity.Site) bool {
+	if !Unfinished(document, d.Progress) {
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
 		// This version belongs to an earlier roll-out. If the newest version names it as its base (fallback), that
 		// roll-out has finished and only its progress document is still missing. Otherwise it was abandoned.
-		return v.GetVersion() == newest.Base
+		return document.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)
 	// The first wave is open at once. Each later wave opens when the one before it has passed.
@@ -137,8 +137,8 @@ func applyOverrides(all []Standing, tree *topology.Lineage) {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {
 			continue
 		}
-		nearer := slices.IndexFunc(all, func(o Standing) bool {
-			return o.Kind == s.Kind && o.Name == s.Name && len(o.Versions) > 0 && tree.Above(s.Issuer, o.Issuer)
+		nearer := slices.IndexFunc(all, func(standing Standing) bool {
+			return standing.Kind == s.Kind && standing.Name == s.Name && len(standing.Versions) > 0 && tree.Above(s.Issuer, standing.Issuer)
 		})
 		if nearer >= 0 {
 			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded,

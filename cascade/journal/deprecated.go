@@ -53,8 +53,8 @@ func VouchBody(list ...*Signed) []byte {
 // Life is the earlier name of [Importer.AddEpoch].
 //
 // Deprecated: Use [Importer.AddEpoch].
-func (i Importer) Life(l EpochInfo, at int64) error {
-	return i.AddEpoch(l, at)
+func (i Importer) Life(epoch EpochInfo, at int64) error {
+	return i.AddEpoch(epoch, at)
 }
 
 // Life is the earlier name of [EpochInfo].

@@ -63,7 +63,7 @@ func (e Ends) Records() (n uint64) {
 // duplicate, conflicting or out of order, and changes nothing. Take returns the resulting ends, which are the
 // protocol's only acknowledgement; it does not modify e.
 func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
-	at := slices.IndexFunc(e, func(s Link) bool { return s.Last+1 == l.First && s.After == l.Before })
+	at := slices.IndexFunc(e, func(link Link) bool { return link.Last+1 == l.First && link.After == l.Before })
 	switch {
 	case l.First == 0 || l.Last < l.First:
 		return e, false
@@ -114,18 +114,18 @@ func (e Ends) Twice() bool {
 // Spans reports whether one branch covers all sequence numbers of l. It does not check that they belong to the same
 // chain; see FateOf.
 func (e Ends) Spans(l Link) bool {
-	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.First && l.Last <= s.Last })
+	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.First && l.Last <= link.Last })
 }
 
 // Meets reports whether any branch overlaps l.
 func (e Ends) Meets(l Link) bool {
-	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.Last && l.First <= s.Last })
+	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.Last && l.First <= link.Last })
 }
 
 // mergeWithNext merges the branch at index i with the branch that begins where it ends, if there is one, and sorts the
 // branches.
 func (e Ends) mergeWithNext(i int) Ends {
-	next := slices.IndexFunc(e, func(s Link) bool { return s.First == e[i].Last+1 && s.Before == e[i].After })
+	next := slices.IndexFunc(e, func(link Link) bool { return link.First == e[i].Last+1 && link.Before == e[i].After })
 	if next >= 0 {
 		e[i].Last, e[i].After = e[next].Last, e[next].After
 		e = slices.Delete(e, next, next+1)

@@ -40,35 +40,35 @@ type Imported struct {
 }
 
 // Add appends a batch to its stream and to the journal of its class.
-func (i Importer) Add(b Imported, sealer Sealer) error {
-	stream, err := i.s.streamState(b.Lane)
+func (i Importer) Add(imported Imported, sealer Sealer) error {
+	stream, err := i.s.streamState(imported.Lane)
 	if err != nil {
 		return err
 	}
-	if b.First != stream.Ends.Last()+1 {
-		return fmt.Errorf("stream %s: sequence %d follows %d", b.Lane, b.First, stream.Ends.Last())
+	if imported.First != stream.Ends.Last()+1 {
+		return fmt.Errorf("stream %s: sequence %d follows %d", imported.Lane, imported.First, stream.Ends.Last())
 	}
 	e := &Entry{
-		Lane:    b.Lane,
-		First:   b.First,
-		Before:  Genesis(b.Origin, b.Epoch, b.Class, b.Life),
-		Ingest:  b.Ingest,
-		Outline: b.Batch.Outline,
+		Lane:    imported.Lane,
+		First:   imported.First,
+		Before:  Genesis(imported.Origin, imported.Epoch, imported.Class, imported.Life),
+		Ingest:  imported.Ingest,
+		Outline: imported.Batch.Outline,
 	}
-	e.sealed = b.Batch.Seal(sealer, b.Class)
+	e.sealed = imported.Batch.Seal(sealer, imported.Class)
 	if len(stream.Ends) > 0 {
 		e.Before = stream.Ends[0].After
 	}
-	if taken, err := i.s.appendToStream(stream, e, stream.Ends.Hash(), b.Received); err != nil || !taken {
-		return errors.Join(fmt.Errorf("stream %s does not accept sequence %d", b.Lane, b.First), err)
+	if taken, err := i.s.appendToStream(stream, e, stream.Ends.Hash(), imported.Received); err != nil || !taken {
+		return errors.Join(fmt.Errorf("stream %s does not accept sequence %d", imported.Lane, imported.First), err)
 	}
-	if !b.Delivered {
+	if !imported.Delivered {
 		return i.s.putStream(stream)
 	}
 	// The Above fields record how much the parent holds. The position in the class advances only if all earlier entries
 	// were delivered too.
 	stream.Above = stream.Ends
-	class, err := i.s.class(b.Class)
+	class, err := i.s.class(imported.Class)
 	if err != nil {
 		return err
 	}

@@ -104,12 +104,12 @@ const budgetBytesPerRow = 8 << 10
 
 // queryForSubtree returns the copy of q to send to b, one of several subtrees. Each gets twice an even share of the
 // byte budget, because few use all of theirs.
-func queryForSubtree(q *wire.Query, only siteFilter, b childSubtree, branches int) *wire.Query {
+func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, branches int) *wire.Query {
 	down := withVia(q, "")
 	down.BudgetBytes = min(q.BudgetBytes,
 		max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
 	if len(only) > 0 {
-		for _, site := range b.sites {
+		for _, site := range subtree.sites {
 			down.Only = append(down.Only, site.String())
 		}
 	}

@@ -22,8 +22,8 @@ func About(kind uint16, body, value []byte) (object, action string, outcome *wir
 // SignChart is the earlier name of [SignTopology].
 //
 // Deprecated: Use [SignTopology].
-func SignChart(c *topology.Chart, signer Signer) (*wire.SignedChart, error) {
-	return SignTopology(c, signer)
+func SignChart(document *topology.Chart, signer Signer) (*wire.SignedChart, error) {
+	return SignTopology(document, signer)
 }
 
 // OpenChart is the earlier name of [VerifyTopology].

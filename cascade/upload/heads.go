@@ -139,8 +139,8 @@ func (s *session) claimRelayedHead(id journal.Lane, signed *journal.Signed) bool
 }
 
 // verifyStatement decodes and verifies the parent's signed statement about a stream.
-func (s *session) verifyStatement(m *wire.Statement, kind byte) (*journal.Signed, error) {
-	signed, err := journal.DecodeSigned(m.GetSigned())
+func (s *session) verifyStatement(statement *wire.Statement, kind byte) (*journal.Signed, error) {
+	signed, err := journal.DecodeSigned(statement.GetSigned())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "a statement of the parent: %w", err)
 	}
@@ -154,8 +154,8 @@ func (s *session) verifyStatement(m *wire.Statement, kind byte) (*journal.Signed
 }
 
 // handleGrant verifies the parent's grant for an epoch and queues it for storage.
-func (s *session) handleGrant(stream *streamState, m *wire.Statement) error {
-	grant, err := s.verifyStatement(m, journal.Granted)
+func (s *session) handleGrant(stream *streamState, statement *wire.Statement) error {
+	grant, err := s.verifyStatement(statement, journal.Granted)
 	if err != nil {
 		return err
 	}
@@ -168,8 +168,8 @@ func (s *session) handleGrant(stream *streamState, m *wire.Statement) error {
 
 // handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage if that head is
 // ours.
-func (s *session) handleReceipt(m *wire.Statement) error {
-	receipt, err := s.verifyStatement(m, journal.Receipts)
+func (s *session) handleReceipt(statement *wire.Statement) error {
+	receipt, err := s.verifyStatement(statement, journal.Receipts)
 	if err != nil {
 		return err
 	}

@@ -103,7 +103,7 @@ func (s *session) planEntry(
 	switch fate {
 	case journal.Held:
 		if stream.inFlight > 0 &&
-			slices.ContainsFunc(s.inFlight, func(f sentBatch) bool { return f.stream == stream && f.link == link }) {
+			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool { return batch.stream == stream && batch.link == link }) {
 			return false, nil // sent out of order and not acknowledged yet
 		}
 		stream.delivered = stream.delivered.With(link)

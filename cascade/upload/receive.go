@@ -98,7 +98,7 @@ func (s *session) reconcileStream(stream *streamState, theirs journal.Ends) erro
 	}
 	// Above lists the ranges that this site has recorded as held by the parent.
 	stream.delivered = info.Above
-	regressed := slices.ContainsFunc(info.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
+	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !theirs.Spans(link) })
 	if regressed {
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
@@ -202,21 +202,21 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 }
 
 // handleHeld handles the parent's reply about which chain points it holds.
-func (s *session) handleHeld(m *wire.UploadHeld) error {
-	if len(s.pendingAsks) == 0 || streamFromWire(m.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
-		len(m.GetHeld()) != len(s.pendingAsks[0].asked) {
-		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(m.GetHeld()))
+func (s *session) handleHeld(h *wire.UploadHeld) error {
+	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
+		len(h.GetHeld()) != len(s.pendingAsks[0].asked) {
+		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(h.GetHeld()))
 	}
 	stream := s.pendingAsks[0]
 	s.pendingAsks = s.pendingAsks[1:]
-	if code := m.GetEnds().GetCode(); code != wire.CodeOK {
+	if code := h.GetEnds().GetCode(); code != wire.CodeOK {
 		s.suspendStream(stream, stream.retryFrom, "the parent cannot tell now what it holds of it",
 			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
 	asked, previous := stream.asked, stream.heldByParent
-	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(m.GetEnds().GetStrands()))
-	if err := s.resyncStream(stream, endsFromWire(m.GetEnds().GetStrands())); err != nil {
+	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(h.GetEnds().GetStrands()))
+	if err := s.resyncStream(stream, endsFromWire(h.GetEnds().GetStrands())); err != nil {
 		return err
 	}
 	stream.asked = nil
@@ -228,7 +228,7 @@ func (s *session) handleHeld(m *wire.UploadHeld) error {
 		}
 	}
 	for i, p := range asked {
-		stream.heldByParent[p.head] = m.GetHeld()[i]
+		stream.heldByParent[p.head] = h.GetHeld()[i]
 	}
 	return nil
 }

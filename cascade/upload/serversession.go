@@ -298,13 +298,13 @@ func (ss *serverSession) unavailableError(ctx context.Context, what string, err 
 
 // handleAsk replies with the requested chain points that are held here, and with the stream's ends from the same
 // snapshot.
-func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error {
-	stream := streamFromWire(m, ss.class)
+func (ss *serverSession) handleAsk(ctx context.Context, ask *wire.UploadAsk) error {
+	stream := streamFromWire(ask, ss.class)
 	if !ss.mayInspect(stream.Origin) {
 		return wire.Refuse(wire.CodeOutOfScope, "ask: %s is not below %s", stream.Origin, ss.peer.Site)
 	}
-	places := make([]chainPoint, 0, len(m.GetPlaces()))
-	for _, p := range m.GetPlaces() {
+	places := make([]chainPoint, 0, len(ask.GetPlaces()))
+	for _, p := range ask.GetPlaces() {
 		places = append(places, chainPoint{p.GetSeq(), hashFromWire(p.GetHead())})
 	}
 	held, ends, archived, err := readChainPoints(ss.cfg.Ledger, stream, places)
@@ -433,9 +433,9 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signe
 
 // handleHello replies with the ends of the streams, read from this node's replica. If the replica lags, the child only
 // resends batches that change nothing.
-func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) error {
+func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHello) error {
 	answer, waitReason := &wire.UploadEnds{Version: ss.version}, ss.cfg.Waits(ss.peer.Site, ss.class)
-	for _, announced := range m.GetLanes() {
+	for _, announced := range hello.GetLanes() {
 		stream := streamFromWire(announced, ss.class)
 		out := &wire.LaneEnds{Origin: announced.GetOrigin(), Epoch: announced.GetEpoch(), Code: wire.CodeOutOfScope}
 		answer.Lanes = append(answer.Lanes, out)

@@ -95,12 +95,12 @@ func (s *Scenario) injectFault() {
 }
 
 // Heal restores every link and starts every machine.
-func Heal(s Environment) {
-	s.RestoreLinks()
-	s.Impair(Faults{Delay: time.Millisecond})
-	for m := range s.Machines() {
-		if !s.Running(m) {
-			s.Start(m)
+func Heal(environment Environment) {
+	environment.RestoreLinks()
+	environment.Impair(Faults{Delay: time.Millisecond})
+	for m := range environment.Machines() {
+		if !environment.Running(m) {
+			environment.Start(m)
 		}
 	}
 }

@@ -24,9 +24,9 @@ const (
 type Span struct{ First, Last int64 }
 
 // Meets reports whether two spans overlap.
-func (s Span) Meets(o Span) bool { return s.First <= o.Last && o.First <= s.Last }
+func (s Span) Meets(span Span) bool { return s.First <= span.Last && span.First <= s.Last }
 
-func (s Span) union(o Span) Span { return Span{min(s.First, o.First), max(s.Last, o.Last)} }
+func (s Span) union(span Span) Span { return Span{min(s.First, span.First), max(s.Last, span.Last)} }
 
 // emptySpan returns the identity element of union.
 func emptySpan() Span { return Span{math.MaxInt64, math.MinInt64} }

@@ -204,8 +204,8 @@ func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 }
 
 // Wards lists the sites that a carries although their codes are not below a's.
-func (d *Document) Wards(a identity.Site) []identity.Site {
-	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return a.Contains(s) || !d.Carries(a, s) })
+func (d *Document) Wards(site identity.Site) []identity.Site {
+	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return site.Contains(s) || !d.Carries(site, s) })
 }
 
 // Scope returns a text that changes whenever the document changes the carriers of the site or of the sites below it. It
@@ -245,7 +245,7 @@ func (d *Document) Ways(site identity.Site) (list []Way) {
 		all = append(all, Way{d.Top, Direct})
 	}
 	for _, w := range all {
-		if w.Site != "" && !slices.ContainsFunc(list, func(o Way) bool { return o.Site == w.Site }) {
+		if w.Site != "" && !slices.ContainsFunc(list, func(way Way) bool { return way.Site == w.Site }) {
 			list = append(list, w)
 		}
 	}

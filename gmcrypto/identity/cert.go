@@ -152,8 +152,8 @@ func (c *Certificate) PublicKey() *gmcrypto.PublicKey { return c.key }
 func (c *Certificate) Fingerprint() gmcrypto.Fingerprint { return c.fingerprint }
 
 // Equal reports whether both are the same certificate, byte for byte.
-func (c *Certificate) Equal(o *Certificate) bool {
-	return c != nil && o != nil && c.fingerprint == o.fingerprint
+func (c *Certificate) Equal(certificate *Certificate) bool {
+	return c != nil && certificate != nil && c.fingerprint == certificate.fingerprint
 }
 
 // String is the certificate's name, such as "fengsui:node:440106:n1".

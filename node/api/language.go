@@ -104,12 +104,12 @@ type Messages struct {
 	Messages []string `json:"messages" maxItems:"200"`
 }
 
-func languageRoutes(s *Router) {
+func languageRoutes(r *Router) {
 	type request struct {
 		Language string `header:"Accept-Language" doc:"zh for Chinese"`
 		Body     Messages
 	}
-	Handle(s, "node", Operation{
+	Handle(r, "node", Operation{
 		Method:      "POST",
 		Path:        RouteTranslations,
 		ID:          "translate",

@@ -157,20 +157,20 @@ func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 	return nil
 }
 
-func requestRoutes(s *Router) {
+func requestRoutes(router *Router) {
 	const tag = "requests"
-	Handle(s, tag, Operation{
+	Handle(router, tag, Operation{
 		Method:         "GET",
 		Path:           RouteRequests,
 		ID:             "requests",
 		NeedsSetupDone: true,
 		Summary:        "Calls that take a second person: one's own, and all for who decides or audits",
 	}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
-		all, err := s.Core.Requests.Requests()
+		all, err := router.Core.Requests.Requests()
 		out := []Request{}
 		for _, r := range all {
 			if canSeeRequest(CallerOf(ctx), r) {
-				out = append(out, s.requestOf(r))
+				out = append(out, router.requestOf(r))
 			}
 		}
 		return out, err
@@ -178,14 +178,14 @@ func requestRoutes(s *Router) {
 	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
-	Handle(s, tag, Operation{
+	Handle(router, tag, Operation{
 		Method:         "GET",
 		Path:           RouteRequest,
 		ID:             "request",
 		NeedsSetupDone: true,
 		Summary:        "One of them, with the call itself",
 	}, func(ctx context.Context, in *pathNumber) (Request, error) {
-		return s.loadRequest(ctx, in.Number)
+		return router.loadRequest(ctx, in.Number)
 	})
 	type transitionInput struct {
 		Number uint32 `path:"number"`
@@ -222,22 +222,22 @@ func requestRoutes(s *Router) {
 		transition.o.Method = "POST"
 		transition.o.Path = RouteRequest + "/" + transition.verb
 		transition.o.ID = transition.verb + "-request"
-		Handle(s, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
+		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
 			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil && caller.Token != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
-			r, err := s.loadRequest(ctx, in.Number)
+			r, err := router.loadRequest(ctx, in.Number)
 			if err == nil {
-				err = s.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
+				err = router.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
 			// The node makes the call now, unless the requester has to repeat it.
 			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
-				err = s.executeApproved(ctx, &r)
+				err = router.executeApproved(ctx, &r)
 			}
 			if err != nil {
 				return Request{}, accountProblem(err)
 			}
-			return s.loadRequest(ctx, in.Number)
+			return router.loadRequest(ctx, in.Number)
 		})
 	}
 }

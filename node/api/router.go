@@ -223,11 +223,11 @@ type NoInput struct{}
 type Body[T any] struct{ Body T }
 
 // Handle registers an operation that responds with one value.
-func Handle[I, O any](s *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
+func Handle[I, O any](r *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
+	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
 		v, err := f(ctx, in)
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
+			return nil, r.Problem(ctx, o.ID, err)
 		}
 		return &Response[O]{v}, nil
 	})
@@ -368,8 +368,8 @@ type PathID struct {
 
 // HandleStored is like Handle, for a route that reads or changes the document store. It converts the store's errors
 // into problems.
-func HandleStored[I, O any](s *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
-	Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
+func HandleStored[I, O any](r *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
+	Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, StoreProblem(err)
 	})

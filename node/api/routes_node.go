@@ -8,39 +8,39 @@ import (
 	"fengsui/node/config"
 )
 
-func nodeRoutes(s *Router) {
+func nodeRoutes(r *Router) {
 	const tag = "node"
-	reloadRoutes(s, tag)
-	Handle(s, tag, Operation{
+	reloadRoutes(r, tag)
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteStatus,
 		ID:      "status",
 		Need:    user.RightLook,
 		Summary: "What the node says about itself",
 	}, func(ctx context.Context, _ *NoInput) (Status, error) {
-		return s.Core.Node.Status(ctx)
+		return r.Core.Node.Status(ctx)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteHealth,
 		ID:      "health",
 		Need:    user.RightLook,
 		Summary: "The node's checks, and the worst of them",
 	}, func(ctx context.Context, _ *NoInput) (Health, error) {
-		return s.Core.Node.Health(ctx)
+		return r.Core.Node.Health(ctx)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteSiteRoot,
 		ID:      "site-root",
 		Public:  true,
 		Summary: "The root by which browsers and senders of logs believe this site",
 	}, func(context.Context, *NoInput) (SiteRoot, error) {
-		pem, err := s.Core.Root()
+		pem, err := r.Core.Root()
 		if err != nil {
 			return SiteRoot{}, err
 		}
-		sm2, err := s.Core.SM2.SM2Root()
+		sm2, err := r.Core.SM2.SM2Root()
 		return SiteRoot{PEM: string(pem), SM2: string(sm2)}, err
 	})
 }
@@ -105,8 +105,8 @@ type Malformed struct {
 // RouteReload makes the node reload its configuration.
 const RouteReload = Prefix + "/reload"
 
-func reloadRoutes(s *Router, tag string) {
-	Handle(s, tag, Operation{
+func reloadRoutes(r *Router, tag string) {
+	Handle(r, tag, Operation{
 		Method:  "POST",
 		Path:    RouteReload,
 		ID:      "reload",
@@ -114,7 +114,7 @@ func reloadRoutes(s *Router, tag string) {
 		Need:    user.RightSystem,
 		Summary: "Read the configuration file again",
 	}, func(context.Context, *NoInput) (config.Reloaded, error) {
-		return s.Core.Reload()
+		return r.Core.Reload()
 	})
 }
 

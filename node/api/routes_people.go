@@ -40,21 +40,21 @@ func sessionCookie(token string) http.Cookie {
 
 // handleSessionChange registers an operation that begins, renews or ends a session.
 func handleSessionChange[I, O any](
-	s *Router,
+	r *Router,
 	o Operation,
 	f func(ctx context.Context, in *I, caller *Caller) (token string, out O, err error),
 ) {
 	const tag = "login"
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
+	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
 		token, v, err := f(ctx, in, CallerOf(ctx))
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, accountProblem(err))
+			return nil, r.Problem(ctx, o.ID, accountProblem(err))
 		}
 		// A login overwrites the cookie of any existing session. End that session now, because it could not be logged
 		// out later.
 		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.Token == "" {
-			if err := s.Core.Users.Logout(ctx, caller.Secret); err != nil {
-				s.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
+			if err := r.Core.Users.Logout(ctx, caller.Secret); err != nil {
+				r.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
 					"error", err)
 			}
 		}
@@ -97,12 +97,12 @@ func accountProblem(err error) error {
 	return err
 }
 
-func loginRoutes(s *Router) {
-	passkeyRoutes(s)
-	certificateRoutes(s)
-	externalLoginRoutes(s)
-	users := s.Core.Users
-	Handle(s, "login", Operation{
+func loginRoutes(r *Router) {
+	passkeyRoutes(r)
+	certificateRoutes(r)
+	externalLoginRoutes(r)
+	users := r.Core.Users
+	Handle(r, "login", Operation{
 		Method:  "GET",
 		Path:    RouteLoginCaptcha,
 		ID:      "login-picture",
@@ -115,7 +115,7 @@ func loginRoutes(s *Router) {
 		}
 		return Captcha{ID: id, PNG: png}, nil
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:  "POST",
 		Path:    RouteLogin,
 		ID:      "login",
@@ -125,7 +125,7 @@ func loginRoutes(s *Router) {
 		result, err := users.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:  "POST",
 		Path:    RouteLoginCode,
 		ID:      "login-code",
@@ -135,7 +135,7 @@ func loginRoutes(s *Router) {
 		result, err := users.Answer(ctx, in.Body.Ticket, in.Body.Code, caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:  "POST",
 		Path:    RouteLoginLink,
 		ID:      "login-link",
@@ -145,7 +145,7 @@ func loginRoutes(s *Router) {
 		result, err := users.LoginWithLink(ctx, in.Body.Link, caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:      "POST",
 		Path:        RouteLogout,
 		ID:          "logout",
@@ -155,7 +155,7 @@ func loginRoutes(s *Router) {
 	}, func(ctx context.Context, _ *NoInput, caller *Caller) (string, struct{}, error) {
 		return "", struct{}{}, users.Logout(ctx, caller.Secret)
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:     "PUT",
 		Path:       RouteMyPassword,
 		ID:         "set-password",
@@ -183,11 +183,11 @@ func nextLoginStep(result user.LoginResult) LoginStep {
 
 // selfRoutes registers the routes with which users manage their own sessions, second factors and API tokens. To "wake"
 // a session is to unlock it.
-func selfRoutes(s *Router) {
-	lockAndRecoveryRoutes(s)
+func selfRoutes(r *Router) {
+	lockAndRecoveryRoutes(r)
 	const tag = "me"
-	users := s.Core.Users
-	Handle(s, tag, Operation{
+	users := r.Core.Users
+	Handle(r, tag, Operation{
 		Method:      "GET",
 		Path:        RouteMe,
 		ID:          "me",
@@ -195,12 +195,12 @@ func selfRoutes(s *Router) {
 		AllowLocked: true,
 		Summary:     "Who is logged in, and what they may do",
 	}, func(ctx context.Context, _ *NoInput) (Me, error) {
-		return s.me(CallerOf(ctx).Session), nil
+		return r.me(CallerOf(ctx).Session), nil
 	})
 	type proof struct {
 		Proof string `json:"proof" maxLength:"16384" doc:"the password, a one-time code, or a visitor's new pass"`
 	}
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:      "POST",
 		Path:        RouteWake,
 		ID:          "wake",
@@ -211,7 +211,7 @@ func selfRoutes(s *Router) {
 		caller := CallerOf(ctx)
 		return struct{}{}, accountProblem(users.UnlockSession(ctx, caller.Secret, in.Body.Proof, caller.From))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:     "POST",
 		Path:       RouteFactorOffer,
 		ID:         "offer-factor",
@@ -221,7 +221,7 @@ func selfRoutes(s *Router) {
 		o, err := users.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
 		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:          "POST",
 		Path:            RouteFactors,
 		ID:              "bind-factor",
@@ -239,7 +239,7 @@ func selfRoutes(s *Router) {
 	type pathID struct {
 		ID string `path:"id"`
 	}
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:          "DELETE",
 		Path:            RouteFactor,
 		ID:              "unbind-factor",
@@ -249,7 +249,7 @@ func selfRoutes(s *Router) {
 	}, func(ctx context.Context, in *pathID) (struct{}, error) {
 		return struct{}{}, accountProblem(users.Unbind(ctx, CallerOf(ctx).Session, in.ID))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:     "GET",
 		Path:       RouteMySessions,
 		ID:         "my-sessions",
@@ -260,7 +260,7 @@ func selfRoutes(s *Router) {
 		list, err := users.Sessions(caller.Account.Number)
 		return sessionsOf(list, caller.ID), accountProblem(err)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:          "DELETE",
 		Path:            RouteMySession,
 		ID:              "end-my-session",
@@ -270,7 +270,7 @@ func selfRoutes(s *Router) {
 	}, func(ctx context.Context, in *pathID) (struct{}, error) {
 		return struct{}{}, accountProblem(users.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:         "GET",
 		Path:           RouteTokens,
 		ID:             "my-tokens",
@@ -292,7 +292,7 @@ func selfRoutes(s *Router) {
 		}
 		return out, accountProblem(err)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:         "DELETE",
 		Path:           RouteToken,
 		ID:             "end-token",
@@ -302,7 +302,7 @@ func selfRoutes(s *Router) {
 	}, func(ctx context.Context, in *pathID) (struct{}, error) {
 		return struct{}{}, accountProblem(users.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:          "POST",
 		Path:            RouteTokens,
 		ID:              "make-token",
@@ -312,7 +312,7 @@ func selfRoutes(s *Router) {
 		Summary:         "Let a program act for oneself, within some rights, for a time",
 	}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
 		if in.Body.Request != "" {
-			return s.issueClientCertificate(ctx, in.Body)
+			return r.issueClientCertificate(ctx, in.Body)
 		}
 		token, err := users.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights,
 			Days(in.Body.Days))
@@ -375,8 +375,8 @@ func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-func passkeyRoutes(s *Router) {
-	users := s.Core.Users
+func passkeyRoutes(r *Router) {
+	users := r.Core.Users
 	type originInput struct {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 	}
@@ -385,7 +385,7 @@ func passkeyRoutes(s *Router) {
 		Body   Ticket
 	}
 	challengeResponse := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), accountProblem(err) }
-	Handle(s, "login", Operation{
+	Handle(r, "login", Operation{
 		Method:  "POST",
 		Path:    RouteLoginChallenge,
 		ID:      "login-challenge",
@@ -394,7 +394,7 @@ func passkeyRoutes(s *Router) {
 	}, func(_ context.Context, in *ticketInput) (Challenge, error) {
 		return challengeResponse(users.ChallengeTicket(in.Body.Ticket, in.Origin))
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:  "POST",
 		Path:    RouteLoginPasskey,
 		ID:      "login-passkey",
@@ -404,7 +404,7 @@ func passkeyRoutes(s *Router) {
 		result, err := users.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
-	Handle(s, "me", Operation{
+	Handle(r, "me", Operation{
 		Method:      "POST",
 		Path:        RouteWakeChallenge,
 		ID:          "wake-challenge",
@@ -414,7 +414,7 @@ func passkeyRoutes(s *Router) {
 	}, func(ctx context.Context, in *originInput) (Challenge, error) {
 		return challengeResponse(users.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
-	Handle(s, "me", Operation{
+	Handle(r, "me", Operation{
 		Method:      "POST",
 		Path:        RouteWakePasskey,
 		ID:          "wake-passkey",
@@ -426,7 +426,7 @@ func passkeyRoutes(s *Router) {
 		return struct{}{}, accountProblem(users.UnlockWithPasskey(ctx, caller.Secret, in.Body.Challenge,
 			[]byte(in.Body.Credential), caller.From))
 	})
-	Handle(s, "me", Operation{
+	Handle(r, "me", Operation{
 		Method:          "POST",
 		Path:            RoutePasskeyOffer,
 		ID:              "offer-passkey",
@@ -436,7 +436,7 @@ func passkeyRoutes(s *Router) {
 	}, func(ctx context.Context, in *originInput) (Challenge, error) {
 		return challengeResponse(users.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
-	Handle(s, "me", Operation{
+	Handle(r, "me", Operation{
 		Method:     "POST",
 		Path:       RoutePasskeys,
 		ID:         "bind-passkey",
@@ -451,9 +451,9 @@ func passkeyRoutes(s *Router) {
 
 // externalLoginRoutes registers the logins of users who are authenticated elsewhere: by an OpenID provider or by a site
 // above.
-func externalLoginRoutes(s *Router) {
-	users := s.Core.Users
-	Handle(s, "login", Operation{
+func externalLoginRoutes(r *Router) {
+	users := r.Core.Users
+	Handle(r, "login", Operation{
 		Method:  "GET",
 		Path:    RouteLoginOptions,
 		ID:      "login-ways",
@@ -461,14 +461,14 @@ func externalLoginRoutes(s *Router) {
 		Summary: "What the login page has to know",
 	}, func(context.Context, *NoInput) (LoginWays, error) {
 		rules := users.Rules()
-		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.LockoutMinutes}
+		ways := LoginWays{Site: r.Core.Site, Failures: rules.Failures, Locked: rules.LockoutMinutes}
 		d, err := users.Directories()
 		if d.OIDC != nil {
 			ways.Provider = d.OIDC.Title
 		}
 		return ways, err
 	})
-	Handle(s, "login", Operation{
+	Handle(r, "login", Operation{
 		Method:  "POST",
 		Path:    RouteLoginProvider,
 		ID:      "login-provider",
@@ -478,7 +478,7 @@ func externalLoginRoutes(s *Router) {
 		url, ticket, err := users.BeginOIDC(ctx, CallerOf(ctx).From)
 		return Ticket{Ticket: ticket, URL: url}, accountProblem(err)
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:  "POST",
 		Path:    RouteLoginReturn,
 		ID:      "login-return",
@@ -488,7 +488,7 @@ func externalLoginRoutes(s *Router) {
 		result, err := users.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
-	handleSessionChange(s, Operation{
+	handleSessionChange(r, Operation{
 		Method:  "POST",
 		Path:    RouteLoginPass,
 		ID:      "login-pass",
@@ -498,7 +498,7 @@ func externalLoginRoutes(s *Router) {
 		result, err := users.LoginVisitor(ctx, in.Body.Pass, caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
-	Handle(s, "me", Operation{
+	Handle(r, "me", Operation{
 		Method:          "POST",
 		Path:            RoutePasses,
 		ID:              "make-pass",
@@ -512,9 +512,9 @@ func externalLoginRoutes(s *Router) {
 	})
 }
 
-func lockAndRecoveryRoutes(s *Router) {
+func lockAndRecoveryRoutes(r *Router) {
 	const tag = "me"
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:      "POST",
 		Path:        RouteMyLock,
 		ID:          "lock",
@@ -522,10 +522,10 @@ func lockAndRecoveryRoutes(s *Router) {
 		AllowLocked: true,
 		Summary:     "Lock the session now",
 	}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
-		s.Core.Users.Lock(CallerOf(ctx).Session)
+		r.Core.Users.Lock(CallerOf(ctx).Session)
 		return struct{}{}, nil
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:          "POST",
 		Path:            RouteRecovery,
 		ID:              "renew-recovery",
@@ -534,7 +534,7 @@ func lockAndRecoveryRoutes(s *Router) {
 		NeedsRecentAuth: true,
 		Summary:         "Replace one's recovery codes",
 	}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
-		codes, err := s.Core.Users.RenewRecovery(ctx, CallerOf(ctx).Session)
+		codes, err := r.Core.Users.RenewRecovery(ctx, CallerOf(ctx).Session)
 		return RecoveryCodes{codes}, accountProblem(err)
 	})
 }

@@ -12,10 +12,10 @@ import (
 const RouteRole = RouteRoles + "/{role}"
 
 // roleRoutes lets the security administrator define roles. The system administrator assigns them to users.
-func roleRoutes(s *Router) {
+func roleRoutes(router *Router) {
 	const tag = "users"
-	users := s.Core.Users
-	Handle(s, tag, Operation{
+	users := router.Core.Users
+	Handle(router, tag, Operation{
 		Method:  "GET",
 		Path:    RouteRoles,
 		ID:      "roles",
@@ -43,7 +43,7 @@ func roleRoutes(s *Router) {
 		}
 		return out, err
 	})
-	Handle(s, tag, Operation{
+	Handle(router, tag, Operation{
 		Method:   "POST",
 		Path:     RouteRoles,
 		ID:       "set-role",
@@ -59,7 +59,7 @@ func roleRoutes(s *Router) {
 	type role struct {
 		Role user.Role `path:"role" maxLength:"64"`
 	}
-	Handle(s, tag, Operation{
+	Handle(router, tag, Operation{
 		Method:   "DELETE",
 		Path:     RouteRole,
 		ID:       "remove-role",

@@ -12,13 +12,13 @@ import (
 // Days returns n days as a duration.
 func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
-func userRoutes(s *Router) {
-	accessRoutes(s)
-	requestRoutes(s)
-	roleRoutes(s)
+func userRoutes(r *Router) {
+	accessRoutes(r)
+	requestRoutes(r)
+	roleRoutes(r)
 	const tag = "users"
-	users := s.Core.Users
-	Handle(s, tag, Operation{
+	users := r.Core.Users
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteUsers,
 		ID:      "users",
@@ -32,7 +32,7 @@ func userRoutes(s *Router) {
 		}
 		return out, err
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:           "POST",
 		Path:             RouteUsers,
 		ID:               "add-user",
@@ -67,7 +67,7 @@ func userRoutes(s *Router) {
 		Number uint32 `path:"number"`
 		Body   UserChange
 	}
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:   "PATCH",
 		Path:     RouteUser,
 		ID:       "change-user",
@@ -92,7 +92,7 @@ func userRoutes(s *Router) {
 	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:           "POST",
 		Path:             RouteUserReset,
 		ID:               "reset-user",
@@ -110,11 +110,11 @@ func userRoutes(s *Router) {
 		}
 		a, err := users.Account(in.Number)
 		if CallerOf(ctx).Session == nil {
-			s.Core.OnOperatorReset(&a)
+			r.Core.OnOperatorReset(&a)
 		}
 		return FirstPassword{userOf(&a), password}, accountProblem(err)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:           "POST",
 		Path:             RouteUserLink,
 		ID:               "link-user",
@@ -133,14 +133,14 @@ func userRoutes(s *Router) {
 		}
 		return LoginLink{link}, nil
 	})
-	userSessionRoutes(s)
+	userSessionRoutes(r)
 }
 
 // userSessionRoutes registers the routes that unlock an account, and list and end its sessions.
-func userSessionRoutes(s *Router) {
+func userSessionRoutes(r *Router) {
 	const tag = "users"
-	users := s.Core.Users
-	Handle(s, tag, Operation{
+	users := r.Core.Users
+	Handle(r, tag, Operation{
 		Method:  "POST",
 		Path:    RouteUserUnlock,
 		ID:      "unlock-user",
@@ -152,7 +152,7 @@ func userSessionRoutes(s *Router) {
 		}
 		return struct{}{}, accountProblem(users.Unlock(ctx, in.Number))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteUserSessions,
 		ID:      "user-sessions",
@@ -162,7 +162,7 @@ func userSessionRoutes(s *Router) {
 		list, err := users.Sessions(in.Number)
 		return sessionsOf(list, ""), accountProblem(err)
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "DELETE",
 		Path:    RouteUserSessions,
 		ID:      "end-user-sessions",
@@ -187,10 +187,10 @@ func ownRightsProblem() error {
 
 // accessRoutes registers the access settings that go beyond single accounts: login rules, groups, admissions (temporary
 // access for users of a site above) and external user directories.
-func accessRoutes(s *Router) {
+func accessRoutes(r *Router) {
 	const tag = "users"
-	users := s.Core.Users
-	Handle(s, tag, Operation{
+	users := r.Core.Users
+	Handle(r, tag, Operation{
 		Method:          "PUT",
 		Path:            RouteLoginRules,
 		ID:              "set-login-rules",
@@ -201,7 +201,7 @@ func accessRoutes(s *Router) {
 	}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
 		return struct{}{}, accountProblem(users.SetRules(ctx, in.Body))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteUserGroups,
 		ID:      "groups",
@@ -210,7 +210,7 @@ func accessRoutes(s *Router) {
 	}, func(context.Context, *NoInput) ([]user.Group, error) {
 		return users.Groups()
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:   "POST",
 		Path:     RouteUserGroups,
 		ID:       "set-group",
@@ -226,7 +226,7 @@ func accessRoutes(s *Router) {
 	type group struct {
 		Name string `path:"name"`
 	}
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:   "DELETE",
 		Path:     RouteUserGroup,
 		ID:       "remove-group",
@@ -236,7 +236,7 @@ func accessRoutes(s *Router) {
 	}, func(ctx context.Context, in *group) (struct{}, error) {
 		return struct{}{}, accountProblem(users.RemoveGroup(ctx, in.Name))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteAdmissions,
 		ID:      "admissions",
@@ -245,7 +245,7 @@ func accessRoutes(s *Router) {
 	}, func(context.Context, *NoInput) ([]user.Admission, error) {
 		return users.Admissions()
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:   "POST",
 		Path:     RouteAdmissions,
 		ID:       "admit",
@@ -266,7 +266,7 @@ func accessRoutes(s *Router) {
 	type admission struct {
 		ID string `path:"id" maxLength:"16"`
 	}
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "DELETE",
 		Path:    RouteAdmission,
 		ID:      "end-admission",
@@ -275,7 +275,7 @@ func accessRoutes(s *Router) {
 	}, func(ctx context.Context, in *admission) (struct{}, error) {
 		return struct{}{}, accountProblem(users.EndAdmission(ctx, in.ID))
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "GET",
 		Path:    RouteDirectories,
 		ID:      "directories",
@@ -284,7 +284,7 @@ func accessRoutes(s *Router) {
 	}, func(context.Context, *NoInput) (idp.Directories, error) {
 		return users.Directories()
 	})
-	Handle(s, tag, Operation{
+	Handle(r, tag, Operation{
 		Method:  "PUT",
 		Path:    RouteDirectories,
 		ID:      "set-directories",

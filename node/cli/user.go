@@ -87,7 +87,7 @@ func printPassword(f *command.Flags, p api.FirstPassword) error {
 
 // addWithLink creates an account and prints its login link. Without a console the link would not work, so no account is
 // created. The exception is --json, where the calling program gets only the link's secret and builds the URL itself.
-func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.NewUser) error {
+func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, user api.NewUser) error {
 	st, err := c.Status(ctx)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.New
 			Hint:    "set console.listen and start it again, or leave out --link",
 		}
 	}
-	created, err := c.AddUser(ctx, r)
+	created, err := c.AddUser(ctx, user)
 	if err != nil {
 		return err
 	}

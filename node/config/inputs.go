@@ -163,7 +163,7 @@ func (r *reader) readInputs(n ast.Node) {
 	}
 	for i, item := range list.Values {
 		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
-			if slices.ContainsFunc(r.config.Inputs, func(o Input) bool { return o.Name == in.Name }) {
+			if slices.ContainsFunc(r.config.Inputs, func(input Input) bool { return input.Name == in.Name }) {
 				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
 					"give each a name")
 			}

@@ -142,7 +142,7 @@ func (r *reader) readShares(n ast.Node) {
 		if problem := s.validate(); problem != "" {
 			r.add(item, path, problem, "")
 		}
-		if slices.ContainsFunc(r.config.Share, func(o Share) bool { return o.Name == s.Name }) {
+		if slices.ContainsFunc(r.config.Share, func(share Share) bool { return share.Name == s.Name }) {
 			r.add(item, path, "another target is called "+quote(s.Name)+" too", "give each a name")
 		}
 		r.config.Share = append(r.config.Share, s)

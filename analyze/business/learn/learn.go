@@ -213,7 +213,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 }
 
 // isUsual reports whether p has more than one day. One day is enough if the sample has fewer than three.
-func (l *Learner) isUsual(p daySet) bool { return len(p) > 1 || len(p) == 1 && len(l.days) < 3 }
+func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || len(set) == 1 && len(l.days) < 3 }
 
 // role is a group of accounts that seem to do the same work.
 type role struct {

@@ -296,8 +296,8 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 		}
 		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
 			l.matchesOtherResource(name)
-		if i := slices.IndexFunc(list, func(o Poll) bool {
-			return o.Parameter == p.Parameter && o.Counted == p.Counted
+		if i := slices.IndexFunc(list, func(poll Poll) bool {
+			return poll.Parameter == p.Parameter && poll.Counted == p.Counted
 		}); i >= 0 {
 			list[i].Acts = list[i].Acts + p.Acts
 			list[i].Clients = max(list[i].Clients, p.Clients)

@@ -116,16 +116,16 @@ type scan struct {
 }
 
 // Scan calls row for each row of every sheet, and retains none.
-func (s *Source) Scan(o Scanner, row func(Row) error) (Summary, error) {
-	vocab, err := newVocabulary(o.Options)
+func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
+	vocab, err := newVocabulary(scanner.Options)
 	if err != nil {
 		return Summary{}, err
 	}
-	sc := &scan{Scanner: o, vocab: vocab, row: row}
+	sc := &scan{Scanner: scanner, vocab: vocab, row: row}
 	sc.summary = Summary{
 		Format:   "csv",
 		Encoding: s.encoding,
-		Fields:   append([]Field{}, o.Fields...),
+		Fields:   append([]Field{}, scanner.Fields...),
 		Columns:  []Column{},
 	}
 	if s.sheets == nil {
@@ -355,7 +355,7 @@ func (sc *scan) checkMapping() error {
 	var errs []error
 	for heading := range sc.Mapping {
 		key := text.Heading(heading)
-		if !slices.ContainsFunc(sc.summary.Columns, func(o Column) bool { return text.Heading(o.Heading) == key }) {
+		if !slices.ContainsFunc(sc.summary.Columns, func(column Column) bool { return text.Heading(column.Heading) == key }) {
 			errs = append(errs, fmt.Errorf("the mapping names the column %.60q, which the file does not have", heading))
 		}
 	}

@@ -65,9 +65,9 @@ func Parse(kind, value string) (Claim, error) {
 	return newClaim(threat.Observable{Kind: KindPattern, Value: e.String()}, Profile{}), nil
 }
 
-func newClaim(x threat.Observable, p Profile) Claim {
-	p.Kind = x.Kind
-	return Claim{Value: x.Value, Profile: p}
+func newClaim(observable threat.Observable, p Profile) Claim {
+	p.Kind = observable.Kind
+	return Claim{Value: observable.Value, Profile: p}
 }
 
 // Observable is the value with its kind.

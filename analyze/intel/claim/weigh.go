@@ -72,7 +72,7 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 		switch pFalse := 1 - float64(v.Weight)/100; {
 		// Only the heaviest claim of each source counts, but all manual claims do.
 		case v.Source != ManualSource &&
-			slices.ContainsFunc(voices[:i], func(o Voice) bool { return o.Source == v.Source }):
+			slices.ContainsFunc(voices[:i], func(voice Voice) bool { return voice.Source == v.Source }):
 		// A user's statement that the value is benign overrides all other sources.
 		case v.Benign && v.Source == ManualSource && v.Weight > 0:
 			pBenignFalse = 0

@@ -58,12 +58,12 @@ func parseValue(kind, word string) []threat.Observable {
 func lastLabel(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
 // hasKnownTLD distinguishes a domain from a word such as Trojan.Agent. It returns true for all other kinds.
-func hasKnownTLD(x threat.Observable) bool {
-	if x.Kind != threat.Domain {
+func hasKnownTLD(observable threat.Observable) bool {
+	if observable.Kind != threat.Domain {
 		return true
 	}
-	_, icann := publicsuffix.PublicSuffix("a." + lastLabel(x.Value))
-	return icann || slices.Contains(privateEndings, lastLabel(x.Value))
+	_, icann := publicsuffix.PublicSuffix("a." + lastLabel(observable.Value))
+	return icann || slices.Contains(privateEndings, lastLabel(observable.Value))
 }
 
 func isASCII(s string) bool {

@@ -57,8 +57,8 @@ func (g generator) ipv6() string {
 }
 
 // Listed reports whether the value is on a warning list.
-func (g *Guard) Listed(x threat.Observable) bool {
-	return slices.ContainsFunc(g.lists, func(l *list) bool { return l.has(x) })
+func (g *Guard) Listed(observable threat.Observable) bool {
+	return slices.ContainsFunc(g.lists, func(l *list) bool { return l.has(observable) })
 }
 
 // CheckLists rejects warning lists that would suppress a quarter of all values of some kind. It draws new random values
@@ -109,9 +109,9 @@ func Broad(e pattern.Expr) bool {
 	return false
 }
 
-func broadObservation(e pattern.Observation) bool {
+func broadObservation(observation pattern.Observation) bool {
 	o := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
-	m, err := pattern.Compile(e, func(path string) int {
+	m, err := pattern.Compile(observation, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
 		if !slices.Contains(o.paths, path) {
 			o.paths = append(o.paths, path)

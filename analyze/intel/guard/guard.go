@@ -81,12 +81,12 @@ func parentDomain(name string) string {
 }
 
 // Check returns the reason why a value must be suppressed, or "" if it is allowed.
-func (g *Guard) Check(x threat.Observable) string {
-	host := x.Host()
+func (g *Guard) Check(observable threat.Observable) string {
+	host := observable.Host()
 	p, isNetwork := parseNetwork(host)
-	domain := x.Kind == threat.Domain || x.Kind == threat.DomainPort
+	domain := observable.Kind == threat.Domain || observable.Kind == threat.DomainPort
 	switch {
-	case slices.Contains(emptyFileDigests, x.Value):
+	case slices.Contains(emptyFileDigests, observable.Value):
 		return "the digest of an empty file"
 	case isNetwork && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
 		return "too wide a network"
@@ -102,7 +102,7 @@ func (g *Guard) Check(x threat.Observable) string {
 		return "a suffix under which anybody has names"
 	}
 	for _, l := range g.lists {
-		if l.has(x) {
+		if l.has(observable) {
 			return describeList(l.name)
 		}
 	}

@@ -117,19 +117,19 @@ func (l *list) hasName(name, stop string) bool {
 	return false
 }
 
-func (l *list) has(x threat.Observable) bool {
-	value := strings.ToLower(strings.TrimSuffix(x.Value, "/"))
+func (l *list) has(observable threat.Observable) bool {
+	value := strings.ToLower(strings.TrimSuffix(observable.Value, "/"))
 	if l.values[value] ||
 		slices.ContainsFunc(l.substrings, func(part string) bool { return strings.Contains(value, part) }) ||
-		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(x.Value) }) {
+		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(observable.Value) }) {
 		return true
 	}
-	if x.Kind == threat.URL { // a single file on a popular host may be malware
-		if u, err := url.Parse(x.Value); err == nil && u.RequestURI() != "/" {
+	if observable.Kind == threat.URL { // a single file on a popular host may be malware
+		if u, err := url.Parse(observable.Value); err == nil && u.RequestURI() != "/" {
 			return false
 		}
 	}
-	host := x.Host()
+	host := observable.Host()
 	if p, ok := parseNetwork(host); ok {
 		return l.networks.overlaps(p)
 	}

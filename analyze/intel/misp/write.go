@@ -83,9 +83,9 @@ type writer struct {
 	placed map[string]bool
 }
 
-func appendMember(r record, key string, member record) {
-	list, _ := r[key].([]record)
-	r[key] = append(list, member)
+func appendMember(object record, key string, member record) {
+	list, _ := object[key].([]record)
+	object[key] = append(list, member)
 }
 
 func (w *writer) event(report threat.Object) Event {
@@ -188,7 +188,7 @@ func (w *writer) newRecord(o threat.Object, fields []string) record {
 }
 
 // addTags adds tags to an event or an attribute. Nothing else has tags in MISP.
-func (w *writer) addTags(r record, o threat.Object) {
+func (w *writer) addTags(object record, o threat.Object) {
 	names := append(o.Texts("labels"), w.from.TLP(o))
 	// without valid_until, an expired indicator would become active again
 	for _, key := range []string{"valid_until", "confidence", threat.Severity} {
@@ -198,7 +198,7 @@ func (w *writer) addTags(r record, o threat.Object) {
 	}
 	for _, name := range names {
 		if name != "" {
-			appendMember(r, "Tag", record{"name": name})
+			appendMember(object, "Tag", record{"name": name})
 		}
 	}
 }

@@ -129,5 +129,5 @@ func Stricter(a, b string) string {
 }
 
 func tlpRank(label string) int {
-	return slices.IndexFunc(tlpMarkings, func(l marking) bool { return l.label == label })
+	return slices.IndexFunc(tlpMarkings, func(m marking) bool { return m.label == label })
 }

@@ -58,7 +58,7 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 	}
 	undefinedID := ""
 	for _, id := range refs {
-		if i := slices.IndexFunc(tlpMarkings, func(l marking) bool { return strings.EqualFold(l.id, id) }); i >= 0 {
+		if i := slices.IndexFunc(tlpMarkings, func(m marking) bool { return strings.EqualFold(m.id, id) }); i >= 0 {
 			consider(tlpMarkings[i].label, id)
 		} else if definition := c.Get(id); definition != nil {
 			consider(tlpOfDefinition(definition), id)
@@ -109,8 +109,8 @@ func tlpOfDefinition(marking Object) string {
 // the label is Red but text is not TLP:RED, that is recorded in losses.
 func (o Object) Mark(tlp, text string, losses *document.Losses) {
 	if tlp == "" ||
-		slices.ContainsFunc(tlpMarkings, func(l marking) bool {
-			return l.label == tlp && slices.Contains(o.Texts("object_marking_refs"), l.id)
+		slices.ContainsFunc(tlpMarkings, func(m marking) bool {
+			return m.label == tlp && slices.Contains(o.Texts("object_marking_refs"), m.id)
 		}) {
 		return
 	}

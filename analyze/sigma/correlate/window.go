@@ -155,7 +155,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		w.drop(g, 0, old)
 	}
 	if w.countsDistinct() {
-		if i := slices.IndexFunc(g.hits, func(o Hit) bool { return o.same(&h, w.rule.Type) }); i >= 0 {
+		if i := slices.IndexFunc(g.hits, func(hit Hit) bool { return hit.same(&h, w.rule.Type) }); i >= 0 {
 			if g.hits[i].Time > h.Time {
 				return i
 			}
@@ -189,11 +189,11 @@ func (w *Window) countsDistinct() bool {
 	return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal
 }
 
-func (h *Hit) same(o *Hit, t rule.CorrelationType) bool {
+func (h *Hit) same(hit *Hit, t rule.CorrelationType) bool {
 	if t == rule.Temporal {
-		return h.Rule == o.Rule
+		return h.Rule == hit.Rule
 	}
-	return h.Value == o.Value
+	return h.Value == hit.Value
 }
 
 func (w *Window) drop(g *group, from, to int) {

@@ -99,13 +99,13 @@ func (r *reader) fields(n *node) (*Expr, error) {
 }
 
 // values reads the value or values under one key.
-func (r *reader) values(m *modifiers, v *node) (*Expr, error) {
-	list := []*node{v}
-	if v.kind == kindList {
-		list = v.list
+func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
+	list := []*node{n}
+	if n.kind == kindList {
+		list = n.list
 	}
 	if len(list) == 0 {
-		return nil, v.errorf("%s has no values", m.name())
+		return nil, n.errorf("%s has no values", m.name())
 	}
 	var all []*Expr
 	for _, one := range list {

@@ -61,19 +61,19 @@ func crossProduct(a, b []string) []string {
 }
 
 // applyEncodings applies the encoding modifiers in the order written.
-func (m *modifiers) applyEncodings(v *node, all []Pattern) ([]Pattern, error) {
+func (m *modifiers) applyEncodings(n *node, all []Pattern) ([]Pattern, error) {
 	var out []Pattern
 	for _, p := range all {
 		text, plain := p.Plain()
 		if !plain {
-			return nil, v.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])
+			return nil, n.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])
 		}
 		texts := []string{text}
 		for _, encoding := range m.encode {
 			var next []string
 			for _, t := range texts {
 				if encoding == "base64offset" && len(t) < 2 {
-					return nil, v.errorf("base64offset needs at least two bytes")
+					return nil, n.errorf("base64offset needs at least two bytes")
 				}
 				next = append(next, encode(t, encoding)...)
 			}
@@ -81,7 +81,7 @@ func (m *modifiers) applyEncodings(v *node, all []Pattern) ([]Pattern, error) {
 		}
 		for _, t := range texts {
 			if strings.IndexByte(t, AnyOne) >= 0 {
-				return nil, v.errorf("%s of %q cannot be looked for: add base64offset", m.encode[0], text)
+				return nil, n.errorf("%s of %q cannot be looked for: add base64offset", m.encode[0], text)
 			}
 			out = append(out, Pattern{t})
 		}

@@ -105,4 +105,4 @@ func join(op Op, of []*Expr) *Expr {
 	return &Expr{Op: op, Of: of}
 }
 
-func not(x *Expr) *Expr { return &Expr{Op: Not, Of: []*Expr{x}} }
+func not(expr *Expr) *Expr { return &Expr{Op: Not, Of: []*Expr{expr}} }

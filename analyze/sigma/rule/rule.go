@@ -293,14 +293,14 @@ func parseLogSource(doc *node) (s Source, err error) {
 	return s, nil
 }
 
-func (r *reader) filter(out *Rule, f *node) error {
-	if f.kind != kindMap {
-		return f.errorf("filter has members: rules, selections and a condition")
+func (r *reader) filter(out *Rule, n *node) error {
+	if n.kind != kindMap {
+		return n.errorf("filter has members: rules, selections and a condition")
 	}
 	out.IsFilter = true
-	rules := f.get("rules")
+	rules := n.get("rules")
 	if rules == nil {
-		return f.errorf("the filter names no rules")
+		return n.errorf("the filter names no rules")
 	}
 	var err error
 	out.Filters, err = parseStrings(rules)
@@ -310,8 +310,8 @@ func (r *reader) filter(out *Rule, f *node) error {
 	if len(out.Filters) == 0 {
 		return rules.errorf("the filter names no rules")
 	}
-	rest := &node{kind: kindMap, line: f.line, column: f.column}
-	for _, e := range f.keys {
+	rest := &node{kind: kindMap, line: n.line, column: n.column}
+	for _, e := range n.keys {
 		if e.key != "rules" {
 			rest.keys = append(rest.keys, e)
 		}
@@ -319,7 +319,7 @@ func (r *reader) filter(out *Rule, f *node) error {
 	var window *Correlation
 	out.Condition, window, err = r.detection(rest)
 	if err == nil && window != nil {
-		return f.errorf("a filter cannot count")
+		return n.errorf("a filter cannot count")
 	}
 	return err
 }

@@ -82,19 +82,19 @@ func (m *modifiers) name() string {
 	return m.field
 }
 
-func (m *modifiers) exists(v *node) ([]*Expr, error) {
+func (m *modifiers) exists(n *node) ([]*Expr, error) {
 	x := testExpr(Test{Field: m.field, Kind: Exists})
-	switch strings.ToLower(v.text) {
+	switch strings.ToLower(n.text) {
 	case "true", "yes": // YAML 1.1 treats yes and no as booleans
 		return []*Expr{x}, nil
 	case "false", "no":
 		return []*Expr{not(x)}, nil
 	}
-	return nil, v.errorf("exists wants true or false, not %q", v.text)
+	return nil, n.errorf("exists wants true or false, not %q", n.text)
 }
 
 // comparisons returns the comparisons for one text whose placeholders are already expanded.
-func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
+func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	switch {
 	case m.groups&groupRegex != 0:
 		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
@@ -103,7 +103,7 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 		}
 		re, err := compileRegexp(text, m.flags)
 		if err != nil {
-			return nil, v.errorf("regular expression: %v", err)
+			return nil, n.errorf("regular expression: %v", err)
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Regex, Regex: re, Cased: true})}, nil
 	case m.groups&groupNetwork != 0:
@@ -111,7 +111,7 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 		if err != nil {
 			a, addrErr := netip.ParseAddr(text)
 			if addrErr != nil {
-				return nil, v.errorf("%q is no network", text)
+				return nil, n.errorf("%q is no network", text)
 			}
 			p = netip.PrefixFrom(a, a.BitLen())
 		}
@@ -122,13 +122,13 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 		var ok bool
 		all, ok = expandDashes(all[0])
 		if !ok {
-			return nil, v.errorf("windash makes more than %d values of this one", formsMax)
+			return nil, n.errorf("windash makes more than %d values of this one", formsMax)
 		}
 	}
 	cased := m.groups&groupCased != 0
 	if len(m.encode) > 0 {
 		var err error
-		all, err = m.applyEncodings(v, all)
+		all, err = m.applyEncodings(n, all)
 		if err != nil {
 			return nil, err
 		}
@@ -161,7 +161,7 @@ func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 
 // expand replaces %name% with the values that the site defines for that name.
-func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
+func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	texts := []string{""}
 	add := func(more ...string) bool {
 		if len(texts)*len(more) > formsMax {
@@ -177,9 +177,9 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 		return true
 	}
 	at := 0
-	for _, found := range placeholder.FindAllStringIndex(v.text, -1) {
-		add(v.text[at:found[0]])
-		name := v.text[found[0]:found[1]]
+	for _, found := range placeholder.FindAllStringIndex(n.text, -1) {
+		add(n.text[at:found[0]])
+		name := n.text[found[0]:found[1]]
 		at = found[1]
 		if name == `\%` {
 			add("%")
@@ -190,7 +190,7 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 			values = []string{"0.0.0.0"} // valid for every kind of comparison
 		}
 		if len(values) == 0 {
-			return nil, v.errorf("the site gives no value to %s", name)
+			return nil, n.errorf("the site gives no value to %s", name)
 		}
 		if m.groups&groupRegex != 0 {
 			quoted := make([]string, len(values))
@@ -200,9 +200,9 @@ func (r *reader) expand(m *modifiers, v *node) ([]string, error) {
 			values = quoted
 		}
 		if !add(values...) {
-			return nil, v.errorf("this value stands for more than %d others", formsMax)
+			return nil, n.errorf("this value stands for more than %d others", formsMax)
 		}
 	}
-	add(v.text[at:])
+	add(n.text[at:])
 	return texts, nil
 }

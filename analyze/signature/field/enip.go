@@ -37,7 +37,7 @@ func enipNumber(names string, limit uint64, words map[string]uint64, get func(p 
 }
 
 // enipIdentity defines a number taken from the identity in a message.
-func enipIdentity(name string, limit uint64, get func(d *n.Identity) uint64) Number {
+func enipIdentity(name string, limit uint64, get func(identity *n.Identity) uint64) Number {
 	return enipNumber(name, limit, nil, func(p *n.PDU) (uint64, bool) {
 		if p.Identity == nil {
 			return 0, false
@@ -155,19 +155,19 @@ func enip() Protocol {
 			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) {
 				return uint64(p.Capabilities), p.HasService
 			}),
-			enipIdentity("enip.revision", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Revision) }),
-			enipIdentity("enip.identity_status", math.MaxUint16, func(d *n.Identity) uint64 {
-				return uint64(d.Status)
+			enipIdentity("enip.revision", math.MaxUint16, func(identity *n.Identity) uint64 { return uint64(identity.Revision) }),
+			enipIdentity("enip.identity_status", math.MaxUint16, func(identity *n.Identity) uint64 {
+				return uint64(identity.Status)
 			}),
-			enipIdentity("enip.state", math.MaxUint8, func(d *n.Identity) uint64 { return uint64(d.State) }),
-			enipIdentity("enip.serial", math.MaxUint32, func(d *n.Identity) uint64 { return uint64(d.Serial) }),
-			enipIdentity("enip.product_code", math.MaxUint16, func(d *n.Identity) uint64 {
-				return uint64(d.ProductCode)
+			enipIdentity("enip.state", math.MaxUint8, func(identity *n.Identity) uint64 { return uint64(identity.State) }),
+			enipIdentity("enip.serial", math.MaxUint32, func(identity *n.Identity) uint64 { return uint64(identity.Serial) }),
+			enipIdentity("enip.product_code", math.MaxUint16, func(identity *n.Identity) uint64 {
+				return uint64(identity.ProductCode)
 			}),
-			enipIdentity("enip.device_type", math.MaxUint16, func(d *n.Identity) uint64 {
-				return uint64(d.DeviceType)
+			enipIdentity("enip.device_type", math.MaxUint16, func(identity *n.Identity) uint64 {
+				return uint64(identity.DeviceType)
 			}),
-			enipIdentity("enip.vendor_id", math.MaxUint16, func(d *n.Identity) uint64 { return uint64(d.Vendor) }),
+			enipIdentity("enip.vendor_id", math.MaxUint16, func(identity *n.Identity) uint64 { return uint64(identity.Vendor) }),
 			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Attributes }),
 			enipCIP("enip.cip_instance", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Instances }),
 			enipCIP("enip.cip_class", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Classes }),

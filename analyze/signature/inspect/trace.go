@@ -273,22 +273,22 @@ func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
 		len(b.Data)), Span{at, at + used}
 }
 
-func explainNumber(r *Source, s *Scratch, b *Buffer) string {
-	start := r.Offset.value(s)
-	if r.Relative {
+func explainNumber(source *Source, s *Scratch, b *Buffer) string {
+	start := source.Offset.value(s)
+	if source.Relative {
 		start += int64(s.offset)
 	}
-	if n := r.Bytes.value(s); start < 0 || start+n > int64(len(b.Data)) {
+	if n := source.Bytes.value(s); start < 0 || start+n > int64(len(b.Data)) {
 		return "wants " + strconv.FormatInt(n, 10) + " bytes at " + strconv.FormatInt(start, 10) +
 			", the buffer has " + strconv.Itoa(len(b.Data))
 	}
-	if r.Text {
+	if source.Text {
 		return "no digits at " + strconv.FormatInt(start, 10)
 	}
 	return "what follows does not hold"
 }
 
-func explainBase64(d *Base64, s *Scratch, b *Buffer) string {
+func explainBase64(base64 *Base64, s *Scratch, b *Buffer) string {
 	if len(s.decoded) == 0 {
 		return "nothing there decodes"
 	}

@@ -54,7 +54,7 @@ func (p *parser) group() (*node, error) {
 	return p.flagGroup()
 }
 
-func (p *parser) closeGroup(g *node) (*node, error) {
+func (p *parser) closeGroup(n *node) (*node, error) {
 	sub, err := p.alternation()
 	if err != nil {
 		return nil, err
@@ -62,14 +62,14 @@ func (p *parser) closeGroup(g *node) (*node, error) {
 	if !p.consume(")") {
 		return nil, p.fail("missing )")
 	}
-	g.subs = []*node{sub}
-	return g, nil
+	n.subs = []*node{sub}
+	return n, nil
 }
 
-func (p *parser) lookAround(g *node) (*node, error) {
+func (p *parser) lookAround(n *node) (*node, error) {
 	p.looks++
 	defer func() { p.looks-- }()
-	return p.closeGroup(g)
+	return p.closeGroup(n)
 }
 
 // conditional parses the text after "(?(": a group's number or name, or a look-around, then one or two branches.

@@ -97,15 +97,15 @@ func (s *byteSet) addRange(lo, hi byte) {
 	}
 }
 
-func (s *byteSet) addSet(o *byteSet) {
+func (s *byteSet) addSet(set *byteSet) {
 	for i := range s {
-		s[i] |= o[i]
+		s[i] |= set[i]
 	}
 }
 
 // intersects reports whether the sets have a byte in common.
-func (s *byteSet) intersects(o *byteSet) bool {
-	return s[0]&o[0]|s[1]&o[1]|s[2]&o[2]|s[3]&o[3] != 0
+func (s *byteSet) intersects(set *byteSet) bool {
+	return s[0]&set[0]|s[1]&set[1]|s[2]&set[2]|s[3]&set[3] != 0
 }
 
 func (s *byteSet) negate() {

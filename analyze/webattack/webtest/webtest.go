@@ -129,9 +129,9 @@ func Response(status int, page string) string {
 }
 
 // Send adds data to a conversation in the given direction, split into TCP segments.
-func Send(v *packettest.Conversation, dir flow.Direction, data string) {
+func Send(conversation *packettest.Conversation, dir flow.Direction, data string) {
 	for ; data != ""; data = data[min(len(data), 1400):] {
-		v.Send(dir, []byte(data[:min(len(data), 1400)]))
+		conversation.Send(dir, []byte(data[:min(len(data), 1400)]))
 	}
 }
 

@@ -305,8 +305,8 @@ func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 			marks = append(marks, p.Mark)
 		}
 	}
-	return slices.ContainsFunc(marks, func(o Mark) bool {
-		return o.Tail != m.Tail && strings.HasPrefix(o.Checks, m.Checks[:n*checkDigits])
+	return slices.ContainsFunc(marks, func(mark Mark) bool {
+		return mark.Tail != m.Tail && strings.HasPrefix(mark.Checks, m.Checks[:n*checkDigits])
 	})
 }
 

@@ -33,7 +33,9 @@ type Entry struct {
 	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
 
-func (e Entry) sameSizeAndTime(o Entry) bool { return e.Size == o.Size && e.Modified.Equal(o.Modified) }
+func (e Entry) sameSizeAndTime(entry Entry) bool {
+	return e.Size == entry.Size && e.Modified.Equal(entry.Modified)
+}
 
 // File is an open file.
 type File interface {

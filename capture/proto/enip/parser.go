@@ -234,10 +234,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 }
 
 // raiseInvalidPDU creates a transaction with the invalid_pdu anomaly for a message that cannot be parsed.
-func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, m *PDU) {
+func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, pdu *PDU) {
 	c.Malformed++
 	t := &Transaction{finished: true}
-	t.PDUs[dir] = m
+	t.PDUs[dir] = pdu
 	// The transaction has data only in direction dir.
 	t.OneSide, t.Only = true, dir
 	t.Anomaly("invalid_pdu")

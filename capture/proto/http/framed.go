@@ -24,7 +24,9 @@ func (k *Kit) Limits() *Limits { return &k.limits }
 type BodyStream struct{ body body }
 
 // Start begins the body of a message whose fields are set.
-func (s *BodyStream) Start(t *Transaction, dir flow.Direction, k *Kit) { s.body.start(t, dir, k) }
+func (s *BodyStream) Start(t *Transaction, dir flow.Direction, worker *Kit) {
+	s.body.start(t, dir, worker)
+}
 
 // Started reports whether the body has begun and not ended.
 func (s *BodyStream) Started() bool { return s.body.dst != nil }
@@ -73,22 +75,22 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 
 // joinField appends a field or joins it to an earlier one. Unlike in HTTP/1, a repetition is no anomaly, because HTTP/2
 // splits cookies into several fields (RFC 9113 8.2.3).
-func (t *Transaction) joinField(list []Header, f Header) []Header {
+func (t *Transaction) joinField(list []Header, header Header) []Header {
 	for i := range list {
-		if !bytes.EqualFold(list[i].Name, f.Name) {
+		if !bytes.EqualFold(list[i].Name, header.Name) {
 			continue
 		}
 		sep := ", "
-		if equalFold(f.Name, "cookie") {
+		if equalFold(header.Name, "cookie") {
 			sep = "; "
 		}
-		joined := make([]byte, 0, len(list[i].Value)+2+len(f.Value))
+		joined := make([]byte, 0, len(list[i].Value)+2+len(header.Value))
 		joined = append(joined, list[i].Value...)
 		joined = append(joined, sep...)
-		list[i].Value = append(joined, f.Value...)
+		list[i].Value = append(joined, header.Value...)
 		return list
 	}
-	return append(list, f)
+	return append(list, header)
 }
 
 func (t *Transaction) framedRequest(protocol string) {

@@ -89,8 +89,8 @@ func NewExpected(l http.Limits) func(data any) proto.Parser {
 	}
 }
 
-func newParser(k *http.Kit) *Parser {
-	p := &Parser{kit: k, streams: map[uint32]*stream{}}
+func newParser(worker *http.Kit) *Parser {
+	p := &Parser{kit: worker, streams: map[uint32]*stream{}}
 	for dir := range p.half {
 		p.resetTable(flow.Direction(dir))
 	}

@@ -132,7 +132,7 @@ const (
 func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
 	valid := true
-	checkQuantity := func(x Range, highest uint16) { valid = valid && x.Quantity > 0 && x.Quantity <= highest }
+	checkQuantity := func(r Range, highest uint16) { valid = valid && r.Quantity > 0 && r.Quantity <= highest }
 	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
 		re.Read = Range{true, r.BE16(), r.BE16()}

@@ -44,20 +44,20 @@ func (t *Transaction) Event(e *event.Event) {
 }
 
 // applyResult copies the outcome of a response into the transaction.
-func (t *Transaction) applyResult(s *result) {
-	if s.hasRows {
-		t.AddRows(s.rows)
+func (t *Transaction) applyResult(r *result) {
+	if r.hasRows {
+		t.AddRows(r.rows)
 	}
 	switch {
-	case s.failed && (!t.Login || !s.loginAccepted):
-		t.Fail(s.errCode, s.errText)
-	case !t.Login || s.loginAccepted:
+	case r.failed && (!t.Login || !r.loginAccepted):
+		t.Fail(r.errCode, r.errText)
+	case !t.Login || r.loginAccepted:
 		t.Succeed()
 	}
-	if s.server != "" {
-		t.Server = s.server
+	if r.server != "" {
+		t.Server = r.server
 	}
-	if t.Login && s.database != "" {
-		t.Database = s.database
+	if t.Login && r.database != "" {
+		t.Database = r.database
 	}
 }

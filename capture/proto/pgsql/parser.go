@@ -268,7 +268,7 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Ver
 }
 
 // addPending queues a request until its response arrives.
-func (p *Parser) addPending(e pendingRequest) {
+func (p *Parser) addPending(request pendingRequest) {
 	if len(p.waiting) >= 2*waitingMax {
 		if t := p.waiting[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
@@ -276,7 +276,7 @@ func (p *Parser) addPending(e pendingRequest) {
 		}
 		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 	}
-	p.waiting = append(p.waiting, e)
+	p.waiting = append(p.waiting, request)
 }
 
 func (p *Parser) finishAll() {

@@ -150,7 +150,7 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 }
 
 // streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
-func (p *Parser) streamWrite(c *proto.Context, h *sideState, hdr *header2, b []byte, size int) int {
+func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
 	dataOffset := int(le.Uint16(b[66:]))
 	n := int64(le.Uint32(b[68:]))
 	offset := le.Uint64(b[72:])
@@ -164,13 +164,13 @@ func (p *Parser) streamWrite(c *proto.Context, h *sideState, hdr *header2, b []b
 	}
 	transfer := p.beginWrite(c, r, file, offset, int(n))
 	p.addPending(r)
-	h.beginBulk(transfer, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
-	h.consume(write2Bytes)
+	side.beginBulk(transfer, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
+	side.consume(write2Bytes)
 	return write2Bytes
 }
 
 // streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
-func (p *Parser) streamRead(c *proto.Context, h *sideState, hdr *header2, b []byte, size int) int {
+func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
 	dataOffset := int(b[66])
 	n := int64(le.Uint32(b[68:]))
 	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
@@ -183,8 +183,8 @@ func (p *Parser) streamRead(c *proto.Context, h *sideState, hdr *header2, b []by
 	}
 	p.findPending(2, hdr.id, cmd2Read, false)
 	transfer := p.beginRead(c, r, int(n), hdr.status)
-	h.beginBulk(transfer, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
-	h.consume(read2Bytes)
+	side.beginBulk(transfer, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
+	side.consume(read2Bytes)
 	return read2Bytes
 }
 

@@ -69,7 +69,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 }
 
 // parseSessionHeader reads the session header.
-func (p *Parser) parseSessionHeader(c *proto.Context, h *sideState, b []byte) int {
+func (p *Parser) parseSessionHeader(c *proto.Context, side *sideState, b []byte) int {
 	if len(b) < nbssBytes {
 		return 0
 	}
@@ -78,13 +78,13 @@ func (p *Parser) parseSessionHeader(c *proto.Context, h *sideState, b []byte) in
 	case nbssMessage, nbssRequest, nbssPositive, nbssNegative, nbssRetarget, nbssKeepAlive:
 	default:
 		c.Malformed++
-		h.needsResync = true
+		side.needsResync = true
 		return 1
 	}
 	c.Frames.Record("nbss.pdu", "nbss.hdr", "nbss.data", b, nbssBytes, nbssBytes+n)
-	h.left, h.atFirstMessage = n, true
+	side.left, side.atFirstMessage = n, true
 	if b[0] != nbssMessage {
-		h.skip(n)
+		side.skip(n)
 	}
 	return nbssBytes
 }

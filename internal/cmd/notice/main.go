@@ -76,16 +76,16 @@ func writeLicenceTexts(w io.Writer, deps []dependency) error {
 
 // writeSBOM writes CycloneDX 1.5. It omits the timestamp and serial number, so that the output is reproducible.
 func writeSBOM(w io.Writer, version string, deps []dependency) error {
-	component := func(kind string, p dependency) map[string]any {
-		purl := "pkg:" + p.kind + "/" + strings.NewReplacer("@", "%40").Replace(p.name) +
-			"@" + strings.ReplaceAll(p.version, "+", "%2B")
+	component := func(kind string, d dependency) map[string]any {
+		purl := "pkg:" + d.kind + "/" + strings.NewReplacer("@", "%40").Replace(d.name) +
+			"@" + strings.ReplaceAll(d.version, "+", "%2B")
 		return map[string]any{
 			"type":     kind,
 			"bom-ref":  purl,
 			"purl":     purl,
-			"name":     p.name,
-			"version":  p.version,
-			"licenses": []any{map[string]string{"expression": p.licence}},
+			"name":     d.name,
+			"version":  d.version,
+			"licenses": []any{map[string]string{"expression": d.licence}},
 		}
 	}
 	var components []any

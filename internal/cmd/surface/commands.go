@@ -208,13 +208,13 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 }
 
 // recordJSON records the JSON fields that encoding/json writes for v. API types are expanded only at the top level.
-func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []types.Type) {
+func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors []types.Type) {
 	record := func(kind string) {
 		if path != "" {
 			w.printed.add(w.command, path, kind)
 		}
 	}
-	t := sc.resolve(v.typ)
+	t := sc.resolve(expr.typ)
 	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = sc.resolve(p.Elem())
 	}
@@ -226,7 +226,7 @@ func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []t
 		record("any")
 		return
 	}
-	for key, entry := range v.entries {
+	for key, entry := range expr.entries {
 		w.recordJSON(path+"."+key, entry, sc, ancestors)
 	}
 	switch u := t.Underlying().(type) {
@@ -246,7 +246,7 @@ func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []t
 		}
 	case *types.Map:
 		record("object")
-		if v.entries == nil && !slices.Contains(ancestors, t) {
+		if expr.entries == nil && !slices.Contains(ancestors, t) {
 			w.recordJSON(path+".*", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	case interface{ Elem() types.Type }: // a slice or an array

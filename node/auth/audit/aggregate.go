@@ -92,23 +92,23 @@ func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 }
 
 // flush writes the unwritten first entry or repeat count of an action. It returns false if the write fails.
-func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
+func (a *aggregator[T]) flush(action *trackedAction[T]) bool {
 	a.mu.Lock()
-	repeats, firstUnwritten := r.repeats, r.firstUnwritten
-	r.repeats, r.firstUnwritten = 0, false
+	repeats, firstUnwritten := action.repeats, action.firstUnwritten
+	action.repeats, action.firstUnwritten = 0, false
 	a.mu.Unlock()
 	if !firstUnwritten && repeats == 0 {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, writeTimeout)
+	ctx, cancel := context.WithTimeout(action.ctx, writeTimeout)
 	defer cancel()
-	if a.write(ctx, r.action.withRepeats(repeats)) == nil {
+	if a.write(ctx, action.action.withRepeats(repeats)) == nil {
 		return true
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	r.repeats = r.repeats + repeats
-	r.firstUnwritten = r.firstUnwritten || firstUnwritten
+	action.repeats = action.repeats + repeats
+	action.firstUnwritten = action.firstUnwritten || firstUnwritten
 	return false
 }
 

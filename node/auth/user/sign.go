@@ -46,7 +46,7 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		return nil, err
 	}
 	if checkActive(a, now) != nil || len(a.Factors) == 0 ||
-		!slices.ContainsFunc(sessions, func(x sessionEntry) bool { return x.digest == s.digest }) {
+		!slices.ContainsFunc(sessions, func(entry sessionEntry) bool { return entry.digest == s.digest }) {
 		return nil, ErrNotEntitled
 	}
 	svc.sessions.mu.Lock()

@@ -291,8 +291,8 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	}
 	// Refuse to remove the last account that can manage accounts.
 	if wasManager && !c.Constraints.isManager(a) &&
-		!slices.ContainsFunc(readAccounts(b), func(x *storedAccount) bool {
-			return x.Number != a.Number && c.Constraints.isManager(x)
+		!slices.ContainsFunc(readAccounts(b), func(account *storedAccount) bool {
+			return account.Number != a.Number && c.Constraints.isManager(account)
 		}) {
 		return 0, refuse(codeLastRemaining, "nobody else may manage accounts: give somebody that right first")
 	}

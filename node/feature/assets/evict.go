@@ -63,6 +63,6 @@ func (svc *Service) limitSightings() {
 // UDPOnlyHeld returns the number of this site's machines that are known from UDP alone, and the number of sightings of
 // further ones that were refused.
 func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
-	svc.read(svc.cfg.Site, func(x *asset.Index) { held = int64(x.UDPOnly()) })
+	svc.read(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
 	return held, svc.refusedUDP.Load()
 }

@@ -152,13 +152,13 @@ func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.Listener.
 
 // Machines lists the machines discovered at a site, in no particular order.
 func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
-	svc.read(site, func(x *asset.Index) { list = slices.Collect(x.All()) })
+	svc.read(site, func(index *asset.Index) { list = slices.Collect(index.All()) })
 	return list
 }
 
 // At returns the machine with an address; nil when none was found.
 func (svc *Service) At(site identity.Site, a netip.Addr) (m *asset.Machine) {
-	svc.read(site, func(x *asset.Index) { m = x.At(a) })
+	svc.read(site, func(index *asset.Index) { m = index.At(a) })
 	return m
 }
 

@@ -203,7 +203,7 @@ func (s *Stats) addInstanceCounts(instances, public int) {
 }
 
 func findByKey(list []*Stats, key string) *Stats {
-	if i := slices.IndexFunc(list, func(f *Stats) bool { return f.Key == key }); i >= 0 {
+	if i := slices.IndexFunc(list, func(stats *Stats) bool { return stats.Key == key }); i >= 0 {
 		return list[i]
 	}
 	return nil
@@ -321,7 +321,7 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	}
 	probe := &Probe{Node: it.Origin.String() + "/" + it.Value.Node, Last: it.Value.Last}
 	for _, pair := range it.Value.Pairs {
-		if b.add(it.Origin, pair.zonePair, func(f *Stats) { f.add(pair.Volume) }) {
+		if b.add(it.Origin, pair.zonePair, func(stats *Stats) { stats.add(pair.Volume) }) {
 			probe.add(pair.Volume)
 		}
 	}
@@ -359,7 +359,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	targets := map[string]int{}
 	for k, bucket := range threats.buckets {
 		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
-		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Stats) { addLevels(&f.Alerts, bucket.levels) }) {
+		if hour < 0 || !b.add(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
 			continue
 		}
 		addLevels(&b.Hours[hour].Levels, bucket.levels)

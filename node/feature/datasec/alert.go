@@ -179,11 +179,11 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	server, _ := netip.ParseAddrPort(before.Server) // written by this package, so it is valid
 	method, _, _ := strings.Cut(before.Name, " ")
 	where := method + " " + before.path()
-	add := func(f Vulnerability, status vuln.Status) {
-		t := alertTypes[f.Type]
+	add := func(vulnerability Vulnerability, status vuln.Status) {
+		t := alertTypes[vulnerability.Type]
 		list = append(list, vuln.Finding{
 			Tool:    "apis",
-			Check:   f.Type,
+			Check:   vulnerability.Type,
 			Title:   t.title.en + ": " + where,
 			TitleZH: t.title.zh + "：" + where,
 			// Alert levels count up from critical, and vulnerability severities count down from it.
@@ -194,10 +194,10 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 			Protocol:  "tcp",
 			Service:   "http",
 			Path:      before.path(),
-			Component: f.Parameter,
+			Component: vulnerability.Parameter,
 			CWEs:      []string{t.cwe},
 			Solution:  t.advice.zh + "\n" + t.advice.en,
-			FirstSeen: f.Since,
+			FirstSeen: vulnerability.Since,
 		})
 	}
 	for _, f := range before.Vulnerabilities {

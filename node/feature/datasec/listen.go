@@ -141,7 +141,7 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 }
 
 func (a *Asset) findVulnerability(kind string) *Vulnerability {
-	if i := slices.IndexFunc(a.Vulnerabilities, func(f Vulnerability) bool { return f.Type == kind }); i >= 0 {
+	if i := slices.IndexFunc(a.Vulnerabilities, func(vulnerability Vulnerability) bool { return vulnerability.Type == kind }); i >= 0 {
 		return &a.Vulnerabilities[i]
 	}
 	return nil
@@ -152,8 +152,8 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
 	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one.
-	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(f Vulnerability) bool {
-		return now.Sub(f.Seen) > vulnerabilityTTL || f.Type == apiwatch.NoLogin && verdict.Guarded
+	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {
+		return now.Sub(vulnerability.Seen) > vulnerabilityTTL || vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
 	})
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(verdict.Flaws)) {
@@ -172,7 +172,7 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 	}
 	for _, label := range verdict.Labels {
 		if len(after.Fields) < endpointFieldsMax &&
-			!slices.ContainsFunc(after.Fields, func(f Element) bool { return f.Name == label.Name }) {
+			!slices.ContainsFunc(after.Fields, func(element Element) bool { return element.Name == label.Name }) {
 			after.Fields = append(after.Fields, Element{Label: label})
 			changed = true
 		}

@@ -54,7 +54,7 @@ func checkTwoFactor(f *facts) finding {
 // checkSMFactors checks that all second factors use the Chinese national (SM) algorithms.
 func checkSMFactors(f *facts) finding {
 	all := f.activeAccounts()
-	isNonSM := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
+	isNonSM := func(factor user.Factor) bool { return factor.Kind != user.FactorSM3 && factor.Kind != "certificate" }
 	smOnly := count(all, func(a user.Account) bool {
 		return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, isNonSM)
 	})

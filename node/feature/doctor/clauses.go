@@ -46,7 +46,7 @@ func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	slices.SortStableFunc(found, func(a, b api.Finding) int {
 		return slices.Index(worstFirst, a.State) - slices.Index(worstFirst, b.State)
 	})
-	hardware := slices.ContainsFunc(found, func(x api.Finding) bool { return x.ID == cryptoModuleID })
+	hardware := slices.ContainsFunc(found, func(finding api.Finding) bool { return finding.ID == cryptoModuleID })
 	return api.Clause{
 		Number:   number,
 		Demand:   api.Wording{ZH: zh, EN: en},

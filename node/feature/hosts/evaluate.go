@@ -112,8 +112,8 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 		return nil
 	}
 	if u.Kind == protocol.DoLibrary {
-		if i := slices.IndexFunc(found.Libraries, func(l protocol.SignatureFile) bool {
-			return l.Name == u.Name
+		if i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool {
+			return file.Name == u.Name
 		}); i >= 0 {
 			gap.Has = found.Libraries[i].Version
 		}

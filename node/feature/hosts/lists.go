@@ -80,15 +80,15 @@ type Page struct {
 }
 
 // Hosts lists hosts, the worst first.
-func (svc *Service) Hosts(q Filter) (Page, error) {
+func (svc *Service) Hosts(filter Filter) (Page, error) {
 	members, err := svc.members.All()
 	rows := []Row{}
 	for _, m := range members {
 		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (q.State == "" || q.State == r.State) && (q.Lacks == "" || s.gap(q.Lacks) != nil) &&
-			(q.Fails == "" || slices.Contains(s.Failed, q.Fails)) &&
-			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(q.Text)) {
+		if (filter.State == "" || filter.State == r.State) && (filter.Lacks == "" || s.gap(filter.Lacks) != nil) &&
+			(filter.Fails == "" || slices.Contains(s.Failed, filter.Fails)) &&
+			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(filter.Text)) {
 			rows = append(rows, r)
 		}
 	}
@@ -102,7 +102,7 @@ func (svc *Service) Hosts(q Filter) (Page, error) {
 	slices.SortFunc(rows, func(a, b Row) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
 	})
-	page, total := paging.Slice(rows, q.Offset, cmp.Or(q.Limit, paging.DefaultLimit))
+	page, total := paging.Slice(rows, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
 	return Page{total, page}, err
 }
 

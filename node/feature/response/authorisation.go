@@ -41,8 +41,8 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {
 			continue
 		}
-		if !slices.ContainsFunc(authorisations, func(a cases.Record) bool {
-			return a.Unit == c.Unit && a.Fields[actField] == act && a.InForce()
+		if !slices.ContainsFunc(authorisations, func(record cases.Record) bool {
+			return record.Unit == c.Unit && record.Fields[actField] == act && record.InForce()
 		}) {
 			return c.Fields[unitField], nil
 		}

@@ -15,10 +15,10 @@ const verifyTimeout = 5 * time.Second
 
 // verifyNew refuses to set up a cloud whose quarantine group lets traffic pass. A cloud that does not answer is
 // accepted, because every order checks again. Other changes are not checked, so that a key can always be replaced.
-func (s *Service) verifyNew(ctx context.Context, v *Device, device *driver.Device) error {
-	old, _ := s.devices.Get(v.ID) // nil if the device is new
+func (s *Service) verifyNew(ctx context.Context, d *Device, device *driver.Device) error {
+	old, _ := s.devices.Get(d.ID) // nil if the device is new
 	if !device.Profile.Quarantines(plan.Isolate) ||
-		old != nil && old.Text == v.Text && maps.Equal(old.Settings, v.Settings) {
+		old != nil && old.Text == d.Text && maps.Equal(old.Settings, d.Settings) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)

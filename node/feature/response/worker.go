@@ -285,9 +285,9 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 // as long as the longest of these orders.
 func (w *worker) job(o *Order) (job driver.Job, other *Order) {
 	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
-	equivalent, _ := w.openOrders(func(p *Order) bool {
-		return p.ID != o.ID && p.Device == o.Device && p.Act == o.Act && p.Target == o.Target && p.State != Waiting &&
-			p.State != Ordered
+	equivalent, _ := w.openOrders(func(order *Order) bool {
+		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target && order.State != Waiting &&
+			order.State != Ordered
 	})
 	for _, p := range equivalent {
 		if other == nil || other.Preexisting {

@@ -91,14 +91,14 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 
 // loadCatalogue adds to v the sources of the first readable version of a catalogue, and returns the report for its
 // issuer.
-func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
+func (svc *Service) loadCatalogue(old, v *view, standing issue.Standing) issue.Report {
 	r := issue.Report{
-		Key:     d.Key,
-		Version: d.Newest.GetVersion(),
-		State:   cmp.Or(d.State, wire.StateApplied),
-		Reason:  d.Reason,
+		Key:     standing.Key,
+		Version: standing.Newest.GetVersion(),
+		State:   cmp.Or(standing.State, wire.StateApplied),
+		Reason:  standing.Reason,
 	}
-	for _, version := range d.Versions {
+	for _, version := range standing.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
 			r.State = wire.StateRefused
@@ -106,15 +106,15 @@ func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 			continue
 		}
 		for _, s := range list {
-			if d.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
-				v.add(svc.loadSource(old, v, d.Issuer, s))
+			if standing.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
+				v.add(svc.loadSource(old, v, standing.Issuer, s))
 			}
 		}
 		r.InForce = version.GetHeader().GetVersion()
 		break
 	}
 	for _, s := range v.sources {
-		if s.site == d.Issuer && s.loadError != "" {
+		if s.site == standing.Issuer && s.loadError != "" {
 			r.State = wire.StateRefused
 			r.Reason = s.Name + ": " + s.loadError
 			if s.waiting {

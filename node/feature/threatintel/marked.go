@@ -136,8 +136,8 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 		}
 		return len(list) <= MarkedMax
 	}
-	marked := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(n *manualEntry) bool {
-		return n.Shared.IsZero()
+	marked := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(entry *manualEntry) bool {
+		return entry.Shared.IsZero()
 	})
 	slices.SortFunc(marked, func(a, b *manualEntry) int {
 		return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID))

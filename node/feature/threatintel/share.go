@@ -70,12 +70,12 @@ type Exported struct {
 }
 
 // Export writes a file with the objects that TAXII would serve, except revoked ones.
-func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err error) {
+func (svc *Service) Export(ctx context.Context, export Export) (out Exported, err error) {
 	all := threat.NewCollection(time.Now())
-	known := x.Source == ""
+	known := export.Source == ""
 	var losses document.Losses
 	for _, s := range svc.view.Load().sources {
-		if s.Name == x.Source || x.Source == "" && !s.private {
+		if s.Name == export.Source || export.Source == "" && !s.private {
 			known = true
 			err = cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
 				if !o.Bool("revoked") {
@@ -90,12 +90,12 @@ func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err err
 	case err != nil:
 		return out, err
 	case !known:
-		return out, fmt.Errorf("%w: there is no source %q", docstore.ErrUnknown, x.Source)
+		return out, fmt.Errorf("%w: there is no source %q", docstore.ErrUnknown, export.Source)
 	case out.Indicators > exportMax:
 		return out, fmt.Errorf("%w: a file has at most %d indicators; name a source, or read by TAXII",
 			docstore.ErrFull, exportMax)
 	}
-	out.Content, out.Losses, err = feed.Write(x.Format, all, nil)
+	out.Content, out.Losses, err = feed.Write(export.Format, all, nil)
 	out.Losses = append(out.Losses, losses.List()...)
 	return out, err
 }

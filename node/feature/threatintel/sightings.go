@@ -33,16 +33,16 @@ type Sighting struct {
 	Stored uint32 `json:"stored" doc:"events from before"`
 }
 
-func (s *Sighting) add(o Sighting) {
-	if s.First.IsZero() || o.First.Before(s.First) {
-		s.First = o.First
+func (s *Sighting) add(sighting Sighting) {
+	if s.First.IsZero() || sighting.First.Before(s.First) {
+		s.First = sighting.First
 	}
-	if o.Last.After(s.Last) {
-		s.Last, s.Site = o.Last, o.Site
+	if sighting.Last.After(s.Last) {
+		s.Last, s.Site = sighting.Last, sighting.Site
 	}
-	s.Hits = s.Hits + o.Hits
-	s.Today = s.Today + o.Today
-	s.Stored = s.Stored + o.Stored
+	s.Hits = s.Hits + sighting.Hits
+	s.Today = s.Today + sighting.Today
+	s.Stored = s.Stored + sighting.Stored
 }
 
 // nodeSighting is the stored sighting of one node. It does not record which hosts or users were involved.

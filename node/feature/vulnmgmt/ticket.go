@@ -117,24 +117,24 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	return opening
 }
 
-func impact(w Row) string {
-	text := severitiesZH[w.Severity]
-	if w.Exploited {
+func impact(row Row) string {
+	text := severitiesZH[row.Severity]
+	if row.Exploited {
 		text += "，已有在野利用"
 	}
-	if w.Points.Exposed > 0 {
+	if row.Points.Exposed > 0 {
 		text += "，互联网可访问"
 	}
-	if w.Points.Important > 0 {
+	if row.Points.Important > 0 {
 		text += "，位于重要资产"
 	}
 	return text
 }
 
 func (svc *Service) linkTicket(number, host string, ids []string) error {
-	return svc.rebuild(func(c *tracking) {
-		if slices.Contains(ids, c.ID) {
-			c.Ticket = cmp.Or(c.Ticket, number)
+	return svc.rebuild(func(t *tracking) {
+		if slices.Contains(ids, t.ID) {
+			t.Ticket = cmp.Or(t.Ticket, number)
 		}
 	}, host)
 }
@@ -314,12 +314,12 @@ func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error
 		return err
 	}
 	passed := v.Outcome == "" && newTicketState(v).retestPassed
-	return svc.rebuild(func(c *tracking) {
-		if c.Ticket == number && passed {
-			c.markFixed(v.Closed)
+	return svc.rebuild(func(t *tracking) {
+		if t.Ticket == number && passed {
+			t.markFixed(v.Closed)
 		}
-		if c.Ticket == number && c.Fixed == 0 {
-			c.Ticket = ""
+		if t.Ticket == number && t.Fixed == 0 {
+			t.Ticket = ""
 		}
 	}, host)
 }

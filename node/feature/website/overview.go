@@ -165,10 +165,10 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 // has yet to report.
 func reachOf(probes []ProbeSite) Reach {
 	some := func(r Reach) bool {
-		return slices.ContainsFunc(probes, func(v ProbeSite) bool { return v.Reach == r })
+		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
 	switch {
-	case some(Down) && (some(Up) || slices.ContainsFunc(probes, func(v ProbeSite) bool { return v.Sighting == nil })):
+	case some(Down) && (some(Up) || slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })):
 		return Partly
 	case some(Down):
 		return Down

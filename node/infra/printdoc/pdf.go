@@ -96,7 +96,7 @@ func (s *subset) code(r rune) []byte {
 func (fs *fontSet) show(text string, s style) (out []byte) {
 	for rest := []rune(text); len(rest) > 0; {
 		face := faceOf(rest[0], s.hei)
-		i := slices.IndexFunc(*fs, func(x *subset) bool { return x.face == face })
+		i := slices.IndexFunc(*fs, func(s *subset) bool { return s.face == face })
 		if i < 0 {
 			i = len(*fs)
 			*fs = append(*fs, &subset{face: face, codes: map[rune]int{}})

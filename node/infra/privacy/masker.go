@@ -212,7 +212,7 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 
 // addSpan inserts a span in order, unless it overlaps an earlier one.
 func (m *Masker) addSpan(s span) {
-	at, _ := slices.BinarySearchFunc(m.spans, s.from, func(a span, from int) int { return a.from - from })
+	at, _ := slices.BinarySearchFunc(m.spans, s.from, func(s span, from int) int { return s.from - from })
 	if at > 0 && m.spans[at-1].to > s.from || at < len(m.spans) && m.spans[at].from < s.to {
 		return
 	}

@@ -92,12 +92,12 @@ func (f *Flags) ConfigPath() (string, error) {
 }
 
 // LoadConfig loads the target node's configuration, with overrides from the environment and s.
-func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
+func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	path, err := f.ConfigPath()
 	if err != nil {
 		return nil, err
 	}
-	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: s.Values}
+	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
 	cfg, err := config.Load(path, overrides)
 	if err != nil { // The file may have keys of a newer release. If the data directory's format check fails too, its error is the more useful one.
 		if dir := config.Peek(path, overrides).Data; dir != "" {

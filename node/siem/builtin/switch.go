@@ -60,13 +60,13 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 // Switch adds to the site's policy, waits until this node runs the new version, and returns the selected detections.
-func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin, error) {
-	chosen, err := parseSelectors(r.On, r.Select)
+func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (api.Builtin, error) {
+	chosen, err := parseSelectors(builtinSwitch.On, builtinSwitch.Select)
 	if err != nil {
 		return api.Builtin{}, err
 	}
 	name := NameSite
-	if r.Subtree {
+	if builtinSwitch.Subtree {
 		name = NameSubtree
 	}
 	version, err := s.issueSwitches(ctx, name, chosen)

@@ -70,9 +70,9 @@ func (w *lineWriter) trackHeld(d *worker, from *logs.Sender, err error) error {
 // saveHeld writes the held-back line fragments to the journal.
 func (w *lineWriter) saveHeld() error {
 	for _, from := range w.held {
-		err := w.withWorker(func(d *worker) error {
-			return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
-				d.reader.Save(from, now, &d.event, emit)
+		err := w.withWorker(func(w *worker) error {
+			return w.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
+				w.reader.Save(from, now, &w.event, emit)
 			})
 		})
 		if err != nil {
@@ -94,9 +94,9 @@ func (c *Collector) flushFragments(cutoff time.Time) error {
 	if !c.memory.Waiting() {
 		return nil
 	}
-	return c.open(logs.Wait, 0).withWorker(func(d *worker) error {
-		return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
-			d.reader.Flush(cutoff, now, &d.event, emit)
+	return c.open(logs.Wait, 0).withWorker(func(w *worker) error {
+		return w.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
+			w.reader.Flush(cutoff, now, &w.event, emit)
 		})
 	})
 }

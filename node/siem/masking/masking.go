@@ -22,8 +22,8 @@ import (
 )
 
 // MaskField returns a field's text as masked by w.
-func MaskField(w *privacy.Transforms, field event.Name, text string) string {
-	return w.Map(map[string]string{field.String(): text})[field.String()]
+func MaskField(transforms *privacy.Transforms, field event.Name, text string) string {
+	return transforms.Map(map[string]string{field.String(): text})[field.String()]
 }
 
 // Service holds this site's rules for personal data: encryption in the store, and masking on each output.

@@ -39,25 +39,25 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 }
 
 // Export writes records of all classes, with their proofs, to a new file on this machine.
-func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, error) {
-	out := api.Export{File: q.To}
+func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Export, error) {
+	out := api.Export{File: request.To}
 	want := func(stream journal.Lane) bool {
-		return (q.Origin == "" || q.Origin == stream.Origin.String()) && (q.Class == "" || q.Class == stream.Class.Word())
+		return (request.Origin == "" || request.Origin == stream.Origin.String()) && (request.Class == "" || request.Class == stream.Class.Word())
 	}
-	f, err := os.OpenFile(q.To, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(request.To, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, os.ErrExist) {
-		return out, api.Problemf(api.CodeConflict, "name another, or remove it", "%s is there already", q.To)
+		return out, api.Problemf(api.CodeConflict, "name another, or remove it", "%s is there already", request.To)
 	}
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "the node writes it, with its own rights", "%v", err)
 	}
-	err = r.export(ctx, f, want, q, &out)
+	err = r.export(ctx, f, want, request, &out)
 	if size, seekErr := f.Seek(0, io.SeekEnd); seekErr == nil {
 		out.Bytes = size
 	}
 	err = errors.Join(err, f.Sync(), f.Close())
 	if err != nil {
-		return out, errors.Join(fmt.Errorf("exporting to %s: %w", q.To, err), os.Remove(q.To))
+		return out, errors.Join(fmt.Errorf("exporting to %s: %w", request.To, err), os.Remove(request.To))
 	}
 	return out, nil
 }
@@ -68,7 +68,7 @@ func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
 	want func(journal.Lane) bool,
-	q api.ExportRequest,
+	request api.ExportRequest,
 	out *api.Export,
 ) error {
 	all, err := r.streams()
@@ -127,7 +127,7 @@ func (r *Reader) export(
 	}
 	for _, class := range classes {
 		if err := r.exportClass(ctx, w, class,
-			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, q, out); err != nil {
+			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, request, out); err != nil {
 			return err
 		}
 	}
@@ -140,7 +140,7 @@ func (r *Reader) exportClass(
 	w *proof.Writer,
 	class wire.Class,
 	want func(*journal.Entry) bool,
-	q api.ExportRequest,
+	request api.ExportRequest,
 	out *api.Export,
 ) error {
 	for at, end := uint64(1), false; !end; {
@@ -154,7 +154,7 @@ func (r *Reader) exportClass(
 			return err
 		}
 		for _, e := range list {
-			if e.ReceivedTime().Before(q.Since) || !want(e) {
+			if e.ReceivedTime().Before(request.Since) || !want(e) {
 				continue
 			}
 			if e.Gap != nil {
@@ -171,7 +171,7 @@ func (r *Reader) exportClass(
 			if journal.RootOf(journal.Leaves(records)) != e.Root {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
-			if q.Withhold {
+			if request.Withhold {
 				for i := range records {
 					records[i].Withhold(journal.Who)
 				}

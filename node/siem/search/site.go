@@ -167,17 +167,17 @@ func searchAlerts(
 		Since: timeFromNanos(q.GetSince()),
 		Until: timeFromNanos(q.GetUntil()),
 	}
-	err := search(recordQuery, func(m *records.Found) {
-		row := &wire.Row{Origin: m.Origin().String(), Id: m.ID[:], Type: m.Type, At: m.At}
+	err := search(recordQuery, func(found *records.Found) {
+		row := &wire.Row{Origin: found.Origin().String(), Id: found.ID[:], Type: found.Type, At: found.At}
 		if p.wants(row) {
-			row.Id, row.Payload = bytes.Clone(row.Id), m.Payload()
+			row.Id, row.Payload = bytes.Clone(row.Id), found.Payload()
 			p.add(row)
 		}
 		switch {
 		case aggregation.GetStep() > 0:
-			steps[stepStart(m.At, aggregation)]++
+			steps[stepStart(found.At, aggregation)]++
 		case aggregation != nil:
-			if v := m.Get(aggregation.GetField()); v != "" {
+			if v := found.Get(aggregation.GetField()); v != "" {
 				counts[v]++
 			}
 		}

@@ -16,8 +16,8 @@ type runState struct {
 // openTimeout is how long Add waits for a source to open or to fail.
 const openTimeout = 10 * time.Second
 
-func newSupervisedSource(c Source) *supervisedSource {
-	return &supervisedSource{Source: c, state: "starting", firstOpen: make(chan error, 1)}
+func newSupervisedSource(source Source) *supervisedSource {
+	return &supervisedSource{Source: source, state: "starting", firstOpen: make(chan error, 1)}
 }
 
 // reportOpened reports the result of the first attempt to open the source.
@@ -82,8 +82,8 @@ func (s *Sensor) stop(src *supervisedSource) {
 
 // Add adds a source. While the sensor is running, it returns the error if the source cannot be opened; an interface is
 // kept and retried. Add, Remove and KeepEvidence must not be called concurrently.
-func (s *Sensor) Add(ctx context.Context, c Source) error {
-	src := newSupervisedSource(c)
+func (s *Sensor) Add(ctx context.Context, source Source) error {
+	src := newSupervisedSource(source)
 	s.sourcesMu.Lock()
 	s.sources = append(slices.Clip(s.sources), src)
 	started := s.start(src)
@@ -102,9 +102,9 @@ func (s *Sensor) Add(ctx context.Context, c Source) error {
 }
 
 // Remove stops and removes the source that has these settings.
-func (s *Sensor) Remove(c Source) {
+func (s *Sensor) Remove(source Source) {
 	list := s.currentSources()
-	i := slices.IndexFunc(list, func(src *supervisedSource) bool { return src.Source == c })
+	i := slices.IndexFunc(list, func(src *supervisedSource) bool { return src.Source == source })
 	if i < 0 {
 		return
 	}

@@ -129,12 +129,12 @@ func checkReadable(path string) error {
 	return nil
 }
 
-func (s *Sensor) runReplay(ctx context.Context, j *replay) {
-	defer j.cancel()
+func (s *Sensor) runReplay(ctx context.Context, r *replay) {
+	defer r.cancel()
 	// Only this goroutine changes these fields, so it reads them without the lock.
-	src := &timingSource{Source: j.src}
-	work := j.work
-	out := j.out
+	src := &timingSource{Source: r.src}
+	work := r.work
+	out := r.out
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -145,28 +145,28 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 		state = "failed"
 	}
 	// The job counts as running until the ledger has its alerts. A node that is stopping does not wait for that.
-	if waitErr := j.job.Wait(ctx); waitErr != nil && state == "done" {
+	if waitErr := r.job.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
 	var hints []api.BlindSpot
 	if stats := work.pipe.Stats(); s.cfg.Hints != nil {
 		hints = s.cfg.Hints(s.cfg.Pipeline.Faults(&stats))
 	}
-	j.mu.Lock()
-	j.state = state
-	j.err = err
-	j.ended = time.Now()
-	j.last = j.counters()
-	j.last.First = src.first
-	j.last.Last = src.last
-	j.last.Hints = hints
-	j.src = nil
-	j.work = nil
-	j.out = nil
-	j.mu.Unlock()
-	close(j.done)
-	st := j.status()
-	s.cfg.Logger.Info("replay has ended", "id", j.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts,
+	r.mu.Lock()
+	r.state = state
+	r.err = err
+	r.ended = time.Now()
+	r.last = r.counters()
+	r.last.First = src.first
+	r.last.Last = src.last
+	r.last.Hints = hints
+	r.src = nil
+	r.work = nil
+	r.out = nil
+	r.mu.Unlock()
+	close(r.done)
+	st := r.status()
+	s.cfg.Logger.Info("replay has ended", "id", r.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts,
 		"committed", st.Committed, "error", err)
 }
 

@@ -67,9 +67,9 @@ type Config struct {
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
 	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
 	// Repeat counts passes; rebase moves packet times so that the first packet happens now.
-	OpenFile func(c Source, rebase bool) (source.Source, error)
+	OpenFile func(s Source, rebase bool) (source.Source, error)
 	// notice is called when the interface goes away, and with nil when it returns
-	OpenInterface func(c Source, notice func(cause error)) ([]source.Source, error)
+	OpenInterface func(s Source, notice func(cause error)) ([]source.Source, error)
 	Zones         *zone.Table // nil: alerts get no zone labels
 	// nil: alerts do not name the affected asset
 	Assets asset.Directory

@@ -68,7 +68,7 @@ func parseSuppression(line string) (s Suppression, err error) {
 	known := s.settings(&until)
 	for line = strings.TrimSpace(line); line != "" && line[0] != '#'; line = strings.TrimSpace(line) {
 		name, rest, _ := strings.Cut(line, "=")
-		i := slices.IndexFunc(known, func(f setting) bool { return f.name == name })
+		i := slices.IndexFunc(known, func(s setting) bool { return s.name == name })
 		if i < 0 {
 			return s, fmt.Errorf("%q is none of site, detector, rule, indicator, entity, source, target, until", name)
 		}

@@ -167,7 +167,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		if list, known := nodes[site]; known {
 			return node != "" && len(list) > 0 && !list[node]
 		}
-		return slices.ContainsFunc(revoked, func(r identity.Site) bool { return r.Contains(identity.Site(site)) })
+		return slices.ContainsFunc(revoked, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
 	}, err
 }
 

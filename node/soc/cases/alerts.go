@@ -77,8 +77,8 @@ const maxGroupAge = 24 * time.Hour
 // the alert count of a step has doubled.
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
-	err := e.withFreshIndex(ctx, func(x *index) {
-		for _, entry := range x.entries {
+	err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
 			if r := entry.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
 				len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
 				numbers = append(numbers, entry.number)
@@ -107,8 +107,8 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 
 // IncidentGroups returns the alert groups of the incidents in the ledger.
 func (e *Engine) IncidentGroups(ctx context.Context) (groups []string, err error) {
-	err = e.withFreshIndex(ctx, func(x *index) {
-		for _, entry := range x.entries {
+	err = e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
 			if r := entry.row; r != nil && r.Kind == KindIncident {
 				groups = append(groups, r.Groups...)
 			}

@@ -102,8 +102,8 @@ func (c *caseState) checkPreconditions(e *event) *Refusal {
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
 		return c.refuseUntil(noticeSent)
 	case e.What == extended &&
-		!slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool {
-			return k.ID == e.Attrs["clock"] && k.Rule.Extend != nil && !k.Done()
+		!slices.ContainsFunc(c.view.Clocks, func(clock eval.Clock) bool {
+			return clock.ID == e.Attrs["clock"] && clock.Rule.Extend != nil && !clock.Done()
 		}):
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
 	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):

@@ -69,16 +69,16 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 		return err
 	}
 	ready := map[string][]*event{}
-	if err := e.withIndex(ctx, func(x *index) {
+	if err := e.withIndex(ctx, func(i *index) {
 		for _, c := range list {
-			entry := x.entries[c.number]
+			entry := i.entries[c.number]
 			if entry == nil {
 				continue
 			}
 			entry.retryAt = time.Now().Add(archiveRetryDelay)
-			x.stale[entry] = true
+			i.stale[entry] = true
 			// the newest case stays, because the next number is derived from it
-			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n {
+			if series, n := splitNumber(c.number); n == 0 || i.highest[series] != n {
 				ready[c.number] = entry.events
 			}
 		}

@@ -44,8 +44,8 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 		return err
 	}
 	drafts, covered := 0, map[string]bool{} // drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
-	if err := e.withFreshIndex(ctx, func(x *index) {
-		for _, entry := range x.entries {
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
 			r := entry.row
 			if r == nil || r.Drill {
 				continue

@@ -28,11 +28,11 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 // bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
 // earliest first.
 func bySoonest(a, b *Clock) int {
-	deadline := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
-	rank := func(k *Clock) int {
+	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.Again) }
+	rank := func(clock *Clock) int {
 		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
 		// others. Higher ranks sort first.
-		return slices.Index([]bool{!k.isOpen(), k.May, k.State == Paused, deadline(k).IsZero(), true}, true)
+		return slices.Index([]bool{!clock.isOpen(), clock.May, clock.State == Paused, deadline(clock).IsZero(), true}, true)
 	}
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
 }
@@ -132,7 +132,7 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 
 // evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
 // receipt, and a call by the name of the person who answered.
-func (c *caseState) evaluateMet(k *Clock, by *event) {
+func (c *caseState) evaluateMet(clock *Clock, by *event) {
 	// The tolerance is the uncertainty of the system clock at the site that entered the event.
 	var tolerance time.Duration
 	if by != nil {
@@ -140,26 +140,26 @@ func (c *caseState) evaluateMet(k *Clock, by *event) {
 	}
 	if by != nil && by.What == reported {
 		if by.Attrs["via"] != inWriting {
-			k.Unproven = by.Attrs["answered"] == "" && len(c.receipts(by)) == 0
+			clock.Unproven = by.Attrs["answered"] == "" && len(c.receipts(by)) == 0
 		} else if slices.ContainsFunc(by.To, func(role string) bool { return c.depthOf(role) < depth(by.origin()) }) {
 			for _, r := range c.receipts(by) {
-				k.Received = earliest(k.Received, r.At)
+				clock.Received = earliest(clock.Received, r.At)
 			}
-			k.Unproven = k.Received.IsZero()
+			clock.Unproven = clock.Received.IsZero()
 		}
 	}
-	switch over := k.Done.Sub(k.Due); {
-	case k.Due.IsZero() || k.May:
-		k.State = OnTime
+	switch over := clock.Done.Sub(clock.Due); {
+	case clock.Due.IsZero() || clock.May:
+		clock.State = OnTime
 	case over > tolerance:
-		k.State, k.LateBy = Late, over
-	case k.Received.After(k.Due.Add(tolerance)):
-		k.State = Delayed
-		k.LateBy = k.Received.Sub(k.Due)
+		clock.State, clock.LateBy = Late, over
+	case clock.Received.After(clock.Due.Add(tolerance)):
+		clock.State = Delayed
+		clock.LateBy = clock.Received.Sub(clock.Due)
 	case over.Abs() < tolerance:
-		k.State = Unclear
+		clock.State = Unclear
 	default:
-		k.State = OnTime
+		clock.State = OnTime
 	}
 }
 
@@ -187,14 +187,14 @@ func (c *caseState) signatureClock(approval *event) clock {
 
 // receiversOf returns the roles that the next report for a clock goes to: the first if any one suffices, all of them if
 // the clock was met, and otherwise those still outstanding.
-func receiversOf(k *eval.Clock) []string {
+func receiversOf(clock *eval.Clock) []string {
 	switch {
-	case k.Any:
-		return k.To[:min(1, len(k.To))]
-	case k.Done() || len(k.To) == 0:
-		return k.To
+	case clock.Any:
+		return clock.To[:min(1, len(clock.To))]
+	case clock.Done() || len(clock.To) == 0:
+		return clock.To
 	}
-	return k.Open
+	return clock.Open
 }
 
 // showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
@@ -256,7 +256,7 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
-		i := slices.IndexFunc(list, func(o Conduct) bool { return o.Site == key.Site && o.Who == key.Who })
+		i := slices.IndexFunc(list, func(conduct Conduct) bool { return conduct.Site == key.Site && conduct.Who == key.Who })
 		if i < 0 {
 			i, list = len(list), append(list, key)
 		}

@@ -75,7 +75,7 @@ type Config struct {
 	Groups      func(context.Context, GroupQuery) ([]Hop, error)
 	SiteName    func(identity.Site) string // returns "" if the name is unknown
 	Installed   time.Time                  // when this site was installed; registers have no deadlines before that
-	Sign        func(ctx context.Context, who Caller, p Document) (Signature, error)
+	Sign        func(ctx context.Context, who Caller, document Document) (Signature, error)
 	Verify      func(Document, *Signature) error
 	SignReceipt func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }

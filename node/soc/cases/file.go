@@ -85,7 +85,7 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
-		fileCount := len(slices.DeleteFunc(ch.ownFiles(), func(o *event) bool { return o.Unit != ev.Unit }))
+		fileCount := len(slices.DeleteFunc(ch.ownFiles(), func(e *event) bool { return e.Unit != ev.Unit }))
 		if ch.Kind == KindRegister || fileCount >= filesMax || ev.Unit != "" && fileCount >= unitFilesMax {
 			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",
 				filesMax, unitFilesMax)

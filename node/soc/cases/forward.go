@@ -24,9 +24,9 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	}
 	// Some deadline of the plan must require this role to report to all of these units. For a unit's user it must still
 	// be open.
-	return e.What == reported && slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool {
-		return k.From == e.By && (who.Staff || !k.Done()) &&
-			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, k.To...) })
+	return e.What == reported && slices.ContainsFunc(c.view.Clocks, func(clock eval.Clock) bool {
+		return clock.From == e.By && (who.Staff || !clock.Done()) &&
+			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, clock.To...) })
 	})
 }
 
@@ -80,8 +80,8 @@ type Acknowledgement struct {
 
 // acknowledgements lists the acknowledgements of a report if one of its receivers is not a site, and so sends no
 // automatic receipt.
-func (c *caseState) acknowledgements(who Caller, k *eval.Clock) (list []Acknowledgement) {
-	report := c.byID[k.MetBy]
+func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Acknowledgement) {
+	report := c.byID[clock.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}

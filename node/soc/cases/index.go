@@ -69,35 +69,35 @@ func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 
 // withFreshIndex is like withIndex, and also brings all rows up to date.
 func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
-	return e.withIndex(ctx, func(x *index) {
-		if calendar := e.Plans.Calendar(); calendar != x.calendar {
-			x.calendar = calendar
-			for _, entry := range x.entries {
-				x.stale[entry] = true
+	return e.withIndex(ctx, func(i *index) {
+		if calendar := e.Plans.Calendar(); calendar != i.calendar {
+			i.calendar = calendar
+			for _, entry := range i.entries {
+				i.stale[entry] = true
 			}
 		}
-		if x.clock.needsRefresh(e.Clock) {
-			for _, entry := range x.entries {
-				entry.retryAt, x.stale[entry] = time.Time{}, true
+		if i.clock.needsRefresh(e.Clock) {
+			for _, entry := range i.entries {
+				entry.retryAt, i.stale[entry] = time.Time{}, true
 			}
 		}
-		for now := time.Now(); len(x.queue) > 0 && !x.queue[0].next.After(now); {
-			x.stale[x.queue[0]] = true
-			heap.Pop(&x.queue)
+		for now := time.Now(); len(i.queue) > 0 && !i.queue[0].next.After(now); {
+			i.stale[i.queue[0]] = true
+			heap.Pop(&i.queue)
 		}
-		if len(x.stale) > 0 {
-			for entry := range x.stale {
+		if len(i.stale) > 0 {
+			for entry := range i.stale {
 				e.refresh(ctx, entry)
 			}
-			x.stale = map[*indexEntry]bool{}
+			i.stale = map[*indexEntry]bool{}
 		}
-		use(x)
+		use(i)
 	})
 }
 
 func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, err error) {
-	err = e.withIndex(ctx, func(x *index) {
-		if entry := x.entries[number]; entry != nil {
+	err = e.withIndex(ctx, func(i *index) {
+		if entry := i.entries[number]; entry != nil {
 			events = entry.events
 		}
 	})

@@ -242,7 +242,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	if key := "receipt/" + announcement.id(); !done[key] {
 		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})
 		if len(c.Targets) == 0 ||
-			slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, c.here) }) {
+			slices.ContainsFunc(c.Targets, func(site identity.Site) bool { return c.tree.Contains(site, c.here) }) {
 			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
 				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}

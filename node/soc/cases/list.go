@@ -154,8 +154,8 @@ func (e *Engine) walk(
 		row   *Row
 	}
 	var live []listed
-	if err := e.withFreshIndex(ctx, func(x *index) {
-		for _, entry := range x.entries {
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
 			if !wanted(entry.row) {
 				continue
 			}
@@ -267,8 +267,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		return nil, err
 	}
 	var rows []*Row
-	if err := e.withFreshIndex(ctx, func(x *index) {
-		for _, entry := range x.entries {
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
 			if r := entry.row; r != nil && (r.Urgent != nil || r.Active) && e.canSee(who, r) &&
 				f.matches(r, e.Lineage) {
 				rows = append(rows, r)

@@ -182,7 +182,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 			responseStarted, responseEnded, plan.StepDone)
 		happened := !oneOf(in.What, "state", released) && !undone[in.What] && c.lastLike(in) != nil
 		if !offeredElsewhere && !happened &&
-			!slices.ContainsFunc(list, func(o Entry) bool { return reflect.DeepEqual(o, in) }) {
+			!slices.ContainsFunc(list, func(entry Entry) bool { return reflect.DeepEqual(entry, in) }) {
 			list = append(list, in)
 		}
 	}

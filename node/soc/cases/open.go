@@ -99,7 +99,7 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 		return "", claim, err
 	}
 	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
-	err = e.withIndex(ctx, func(x *index) { number = fmt.Sprintf("%s%04d", series, max(x.highest[series], floor)+1) })
+	err = e.withIndex(ctx, func(i *index) { number = fmt.Sprintf("%s%04d", series, max(i.highest[series], floor)+1) })
 	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 

@@ -57,10 +57,10 @@ func (c *caseState) refuseExcess(e *event) *Refusal {
 	if e.Unit == "" || e.What == confirmed {
 		return nil
 	}
-	ofUnits := func(o *event) bool { return o.Unit != "" && o.origin() == c.here }
+	ofUnits := func(e *event) bool { return e.Unit != "" && e.origin() == c.here }
 	own := func(o *event) bool { return ofUnits(o) && o.Unit == e.Unit }
 	countEvaluated := func(whose func(*event) bool) int {
-		return c.count(func(o *event) bool { return whose(o) && c.isEvaluated(o) })
+		return c.count(func(e *event) bool { return whose(e) && c.isEvaluated(e) })
 	}
 	if c.count(own) >= unitEventsMax ||
 		c.isEvaluated(&placed) &&
@@ -98,7 +98,7 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 			continue
 		}
 		var usage storageUsage
-		if err := e.withIndex(ctx, func(x *index) { usage = x.unitUsage[ev.Unit] }); err != nil {
+		if err := e.withIndex(ctx, func(i *index) { usage = i.unitUsage[ev.Unit] }); err != nil {
 			return err
 		}
 		if usage.events >= unitEventBytesMax || ev.File != nil && ev.File.Here && usage.files >= unitFileBytesMax {

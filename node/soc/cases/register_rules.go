@@ -228,7 +228,7 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 	replaces := in.Attrs["replaces"]
 	fields := map[string]string{}
 	if replaces != "" {
-		old := c.currentRecord(func(o *event) bool { return o.id() == replaces && o.Attrs["unit"] == unit })
+		old := c.currentRecord(func(e *event) bool { return e.id() == replaces && e.Attrs["unit"] == unit })
 		if old == nil {
 			return nil, invalidf("the record has been changed meanwhile: read it again")
 		}
@@ -241,7 +241,7 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 			return nil, staffOnly()
 		}
 	}
-	if c.count(func(o *event) bool { return o.Unit == unit }) >= unitEventsMax {
+	if c.count(func(e *event) bool { return e.Unit == unit }) >= unitEventsMax {
 		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
 			"the unit has entered as many events as a case takes: telephone the centre")
 	}

@@ -71,11 +71,11 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 // runRound runs a batch of due jobs, and returns how long to wait before the next round.
 func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait time.Duration, err error) {
 	wait, isLeader, pending := idlePoll, e.IsLeader(), map[string][]*event{}
-	if err := e.withFreshIndex(ctx, func(x *index) {
-		if len(x.queue) > 0 {
-			wait = min(wait, time.Until(x.queue[0].next))
+	if err := e.withFreshIndex(ctx, func(i *index) {
+		if len(i.queue) > 0 {
+			wait = min(wait, time.Until(i.queue[0].next))
 		}
-		for entry := range x.pending {
+		for entry := range i.pending {
 			wait = min(wait, leaderPoll)
 			if !isLeader || len(pending) == maxCasesPerRound {
 				break
@@ -83,7 +83,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 			// Schedule a retry in advance. The event of a completed job clears retryAt.
 			pending[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
-			x.stale[entry] = true
+			i.stale[entry] = true
 			if entry.row != nil && e.limiter.wait(entry.row.Site) > 0 {
 				entry.retryAt = entry.retryAt.Add(e.limiter.wait(entry.row.Site))
 			}

@@ -168,8 +168,8 @@ func levelOf(p *plan.Plan, l plan.Level) Level {
 	return Level{int(l), p.LevelKey(l), Word(p.Levels.Names[l-1].Word)}
 }
 
-func nameOf(p *activeplan.Edition) PlanName {
-	return PlanName{ID: p.ID, Name: Word(p.Name), Version: p.Version, Digest: p.Digest}
+func nameOf(edition *activeplan.Edition) PlanName {
+	return PlanName{ID: edition.ID, Name: Word(edition.Name), Version: edition.Version, Digest: edition.Digest}
 }
 
 func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
@@ -197,16 +197,16 @@ func wordsOf(list []plan.Word) []Word {
 	return words
 }
 
-func vocabulary(p *activeplan.Edition) Vocabulary {
+func vocabulary(edition *activeplan.Edition) Vocabulary {
 	v := Vocabulary{
-		Plan:    nameOf(p),
-		Events:  wordsOf(p.Events),
+		Plan:    nameOf(edition),
+		Events:  wordsOf(edition.Events),
 		Classes: []Choice{},
 		Facts:   []Choice{},
 		Colours: []Word{},
 		Forms:   []Choice{},
 	}
-	for _, c := range p.Classes {
+	for _, c := range edition.Classes {
 		family := Word(cmp.Or(c.Group, c.Word))
 		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != family {
 			v.Classes = append(v.Classes, Choice{Name: family})
@@ -214,19 +214,19 @@ func vocabulary(p *activeplan.Edition) Vocabulary {
 		last := &v.Classes[len(v.Classes)-1]
 		last.Values = append(last.Values, Word(c.Word))
 	}
-	for _, f := range p.Facts {
+	for _, f := range edition.Facts {
 		v.Facts = append(v.Facts, Choice{Word(f.Word), string(f.Kind), wordsOf(f.Values)})
 	}
-	for i := range p.Levels.Names {
-		v.Levels = append(v.Levels, levelOf(p.Plan, plan.Level(i+1)))
+	for i := range edition.Levels.Names {
+		v.Levels = append(v.Levels, levelOf(edition.Plan, plan.Level(i+1)))
 	}
-	for _, c := range p.Warning.Colours {
+	for _, c := range edition.Warning.Colours {
 		v.Colours = append(v.Colours, Word(c.Word))
 	}
-	for _, r := range p.Roles {
+	for _, r := range edition.Roles {
 		v.Roles = append(v.Roles, Choice{Name: Word(r.Word), Kind: r.Tier})
 	}
-	for _, f := range p.Forms {
+	for _, f := range edition.Forms {
 		form := Choice{Name: Word(f.Word), Kind: string(kindOf(&f))}
 		for _, field := range f.Fields {
 			form.Values = append(form.Values, Word{field.Name, field.Name})

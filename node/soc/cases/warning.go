@@ -212,8 +212,8 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return c.tree.Contains(c.Site, site) &&
 		(len(c.Targets) == 0 ||
-			slices.ContainsFunc(c.Targets, func(t identity.Site) bool {
-				return c.tree.Contains(t, site) || c.tree.Contains(site, t)
+			slices.ContainsFunc(c.Targets, func(s identity.Site) bool {
+				return c.tree.Contains(s, site) || c.tree.Contains(site, s)
 			}))
 }
 
@@ -366,15 +366,15 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	people, _ := c.notified(c.number + "/news/" + a.id()) // on error, the people who have confirmed are still shown
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
-	add := func(p Addressee) int {
-		if _, seen := byCode[p.code()]; !seen {
-			byCode[p.code()] = len(list)
-			list = append(list, Confirmation{Code: p.code(), Name: p.Name, Unit: p.Unit, addressee: p})
+	add := func(addressee Addressee) int {
+		if _, seen := byCode[addressee.code()]; !seen {
+			byCode[addressee.code()] = len(list)
+			list = append(list, Confirmation{Code: addressee.code(), Name: addressee.Name, Unit: addressee.Unit, addressee: addressee})
 		}
-		if p.Account != "" {
-			byAccount[p.Account] = byCode[p.code()]
+		if addressee.Account != "" {
+			byAccount[addressee.Account] = byCode[addressee.code()]
 		}
-		return byCode[p.code()]
+		return byCode[addressee.code()]
 	}
 	for _, p := range people {
 		add(p)

@@ -28,13 +28,13 @@ func periodsFrom(first time.Time, step time.Duration, n int) periods {
 }
 
 // add adds n to the step that contains at, and reports whether there is such a step.
-func (p periods) add(at time.Time, n api.Levels) bool {
+func (p periods) add(at time.Time, levels api.Levels) bool {
 	after := at.Sub(p.list[0].At)
 	if after < 0 {
 		return false
 	}
 	step := &p.list[min(int(after/p.step), len(p.list)-1)]
-	step.Levels = addLevels(step.Levels, n)
+	step.Levels = addLevels(step.Levels, levels)
 	return true
 }
 

@@ -291,8 +291,8 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 		}
 		if len(rest) > 0 {
 			// If the next word is the title or unit of some of these persons, it selects them and is consumed.
-			described := slices.DeleteFunc(slices.Clone(found), func(e *directory.Person) bool {
-				return e.Title != rest[0] && p.view.UnitName(e.Unit) != rest[0]
+			described := slices.DeleteFunc(slices.Clone(found), func(person *directory.Person) bool {
+				return person.Title != rest[0] && p.view.UnitName(person.Unit) != rest[0]
 			})
 			if len(described) > 0 {
 				found, rest = described, rest[1:]

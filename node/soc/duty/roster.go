@@ -275,10 +275,10 @@ func watchesOf(
 	return list
 }
 
-func (w *Watch) holderOf(v *directory.View, t Assignment, daysSinceStart int, swap *storedSwap, now time.Time) Seat {
+func (w *Watch) holderOf(v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time) Seat {
 	planned := ""
-	if len(t.Persons) > 0 {
-		planned = t.Persons[daysSinceStart%len(t.Persons)]
+	if len(assignment.Persons) > 0 {
+		planned = assignment.Persons[daysSinceStart%len(assignment.Persons)]
 	}
 	id := planned
 	if swap != nil {
@@ -289,9 +289,9 @@ func (w *Watch) holderOf(v *directory.View, t Assignment, daysSinceStart int, sw
 		p = v.Acting(id, w.Start)
 	}
 	if p == nil {
-		return Seat{Post: t.Post}
+		return Seat{Post: assignment.Post}
 	}
-	return Seat{Post: t.Post, Person: p.ID, Name: p.Name, Instead: p.ID != planned}
+	return Seat{Post: assignment.Post, Person: p.ID, Name: p.Name, Instead: p.ID != planned}
 }
 
 // At returns the shift at time t, or nil if no roster applies then.

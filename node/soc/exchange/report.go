@@ -189,8 +189,8 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool {
-		return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openTimeout
+	settled := slices.DeleteFunc(slices.Clone(all), func(r *receipt) bool {
+		return open[r.Number] || r.Number == "" && time.Since(r.Changed) < openTimeout
 	})
 	if len(all)-len(settled) >= openMax {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)

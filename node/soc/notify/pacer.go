@@ -92,8 +92,8 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 		// Wait until enough of the oldest posts have left the window to free one slot.
 		return batch{retryAt: p.posts[-postsLeft].Add(paceWindow)}
 	}
-	deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool {
-		return priority(e.notice) != priority(first)
+	deliveries = slices.DeleteFunc(deliveries, func(delivery dueDelivery) bool {
+		return priority(delivery.notice) != priority(first)
 	})
 	urgent := priority(first) < len(postLimitByPriority)-1
 	// Send one summary if the backlog exceeds the few posts that are left, or if many non-urgent messages are due.

@@ -61,7 +61,7 @@ func (r *reader) checkTables() {
 	for _, t := range r.plan.Levels.Tables {
 		for _, row := range t {
 			for _, c := range row.If {
-				if !slices.ContainsFunc(domains, func(a factDomain) bool { return a.key == c.Key }) {
+				if !slices.ContainsFunc(domains, func(domain factDomain) bool { return domain.key == c.Key }) {
 					domains = append(domains, factDomain{c.Key, r.possibleAnswers(c.Key)})
 					combinations *= len(domains[len(domains)-1].values)
 				}

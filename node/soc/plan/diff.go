@@ -83,7 +83,7 @@ func flatten(all pathValues, where string, n *node) pathValues {
 				all = flatten(all, where+"/"+stripEnglishName(m.key.text), m.value)
 			}
 		}
-	case n.isList && slices.ContainsFunc(n.list, func(i *node) bool { return i.isMap }):
+	case n.isList && slices.ContainsFunc(n.list, func(n *node) bool { return n.isMap }):
 		for i, rule := range expandRows(n) {
 			name := strconv.Itoa(i + 1)
 			if id := rule.get("id"); id != nil {

@@ -74,7 +74,7 @@ func mergeNodes(base, own *node, chapter string) *node {
 		remaining := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
 			id := rule.get("id")
 			return id != nil &&
-				slices.ContainsFunc(mine, func(o *node) bool { i := o.get("id"); return i != nil && i.text == id.text })
+				slices.ContainsFunc(mine, func(n *node) bool { i := n.get("id"); return i != nil && i.text == id.text })
 		})
 		merged.list = slices.Concat(mine, remaining)
 		if chapter == "flow" { // in flow, the last match wins

@@ -144,9 +144,9 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	in, changed := &svc.inbox, map[string]bool{}
 	in.Lock()
 	defer in.Unlock()
-	after, err := svc.ActLog.Changes(in.after, func(w acts.Case, _ identity.Site) {
-		if w.Topic == topicEdition {
-			changed[w.Key] = true
+	after, err := svc.ActLog.Changes(in.after, func(c acts.Case, _ identity.Site) {
+		if c.Topic == topicEdition {
+			changed[c.Key] = true
 		}
 	})
 	if err != nil {

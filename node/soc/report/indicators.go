@@ -100,7 +100,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
 			ratioOf("台账按期率", "Registers not overdue", registers,
 				func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
-					return !slices.ContainsFunc(r.Clocks, func(k cases.Clock) bool { return k.State == cases.Overdue })
+					return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool { return clock.State == cases.Overdue })
 				}),
 			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units,
 				func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {

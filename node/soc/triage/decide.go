@@ -88,11 +88,11 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 			return Outcome{}, err
 		}
 	}
-	return svc.commitActions(ctx, decision.Verb, ids, func(i int, c history) (*Action, *Refusal) {
+	return svc.commitActions(ctx, decision.Verb, ids, func(i int, h history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
 		}
-		return svc.evaluateDecision(by, &decision, groups[i], c.status.current(time.Now(), groups[i]))
+		return svc.evaluateDecision(by, &decision, groups[i], h.status.current(time.Now(), groups[i]))
 	})
 }
 
@@ -213,8 +213,8 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 		}
 		ids[i] = r.Group
 	}
-	return svc.commitActions(ctx, Undo, ids, func(i int, c history) (*Action, *Refusal) {
-		switch a := c.find(receipts[i].Act); {
+	return svc.commitActions(ctx, Undo, ids, func(i int, h history) (*Action, *Refusal) {
+		switch a := h.find(receipts[i].Act); {
 		case a == nil || a.Verb == Undo:
 			return nil, refuse("unknown", "it has no such act that could be undone")
 		case !canUndo(svc.cfg.Log.Site, a):
@@ -232,7 +232,7 @@ const attemptsMax = 8
 // commitActions calls evaluate for each group and commits the resulting actions. It uses optimistic locking: after a
 // conflict, all groups are evaluated again.
 func (svc *Service) commitActions(
-	ctx context.Context, verb Verb, ids []ID, evaluate func(i int, c history) (*Action, *Refusal),
+	ctx context.Context, verb Verb, ids []ID, evaluate func(i int, h history) (*Action, *Refusal),
 ) (Outcome, error) {
 	for range attemptsMax {
 		out, drafts, err := svc.draftActs(ids, evaluate)
@@ -258,7 +258,7 @@ func (svc *Service) commitActions(
 // draftActs reads the history of each group, evaluates it and returns the acts to commit. out.Done[i] corresponds to
 // drafts[i].
 func (svc *Service) draftActs(
-	ids []ID, evaluate func(i int, c history) (*Action, *Refusal),
+	ids []ID, evaluate func(i int, h history) (*Action, *Refusal),
 ) (out Outcome, drafts []acts.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {

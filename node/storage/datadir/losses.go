@@ -64,7 +64,7 @@ func (in *Inventory) recordLoss(l Loss) {
 	in.urgent = true
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File,
 		"problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
-	same := func(o Loss) bool { return o.File == l.File }
+	same := func(loss Loss) bool { return loss.File == l.File }
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
 		l.More = in.rec.Losses[i].More
 		if l.Kind == KindIntact && in.rec.Losses[i].Refilled.IsZero() {

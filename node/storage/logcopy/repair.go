@@ -58,7 +58,7 @@ func (s *Service) uncopied(files fileSizes) (names []string) {
 }
 
 func (s *Service) isPendingLocked(name string) bool {
-	return slices.ContainsFunc(s.pending, func(t *pendingFile) bool { return t.name == name })
+	return slices.ContainsFunc(s.pending, func(file *pendingFile) bool { return file.name == name })
 }
 
 // trim removes expired files here and on the peers, and the extra copies that were made while a node was down.

@@ -79,13 +79,13 @@ const (
 
 // encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
 // The encryption is deterministic and always uses the site's first key, so that lookups work.
-func (s *Store) encryptKey(p itemKey) []byte {
+func (s *Store) encryptKey(key itemKey) []byte {
 	group := s.plainGroup()
-	if end := strings.IndexAny(p.key, separators); end >= 0 {
-		group = s.groupTag(p.key[:end+1])
+	if end := strings.IndexAny(key.key, separators); end >= 0 {
+		group = s.groupTag(key.key[:end+1])
 	}
-	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{p.collection, p.origin, ""}.bytes(), group...),
-		[]byte(p.key))
+	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{key.collection, key.origin, ""}.bytes(), group...),
+		[]byte(key.key))
 }
 
 // groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix.

@@ -23,7 +23,7 @@ func usageOf(key itemKey, r row) Usage {
 	return Usage{items, fileBytes(chargedBytes(key, r), items)}
 }
 
-func (u Usage) minus(v Usage) Usage { return Usage{u.Items - v.Items, u.Bytes - v.Bytes} }
+func (u Usage) minus(usage Usage) Usage { return Usage{u.Items - usage.Items, u.Bytes - usage.Bytes} }
 
 // within reports whether u is at most eighths/8 of limit.
 func (u Usage) within(limit Usage, eighths int64) bool {

@@ -271,9 +271,9 @@ func clip(s string, maxBytes int) string {
 }
 
 // beginField writes a field's name.
-func (r *rowEncoder) beginField(c rankedName) {
-	r.spans = append(r.spans, fieldSpan{rank: c.rank, start: len(r.bytes), valueStart: len(r.bytes) + len(c.encoded)})
-	r.bytes = append(r.bytes, c.encoded...)
+func (r *rowEncoder) beginField(name rankedName) {
+	r.spans = append(r.spans, fieldSpan{rank: name.rank, start: len(r.bytes), valueStart: len(r.bytes) + len(name.encoded)})
+	r.bytes = append(r.bytes, name.encoded...)
 }
 
 // addWordlessValue writes a number, an address or a time, which addWords can skip.
@@ -282,19 +282,19 @@ func (r *rowEncoder) addWordlessValue(add func([]byte) []byte) {
 	r.addValue(add)
 }
 
-func (r *rowEncoder) addTime(c rankedName, nanos int64) {
-	r.beginField(c)
+func (r *rowEncoder) addTime(name rankedName, nanos int64) {
+	r.beginField(name)
 	r.addWordlessValue(func(b []byte) []byte { return r.times.append(b, nanos) })
 }
 
-func (r *rowEncoder) addText(c rankedName, v string) {
-	r.beginField(c)
+func (r *rowEncoder) addText(name rankedName, v string) {
+	r.beginField(name)
 	r.bytes = appendText(r.bytes, v)
 }
 
-func (r *rowEncoder) addUint(c rankedName, v uint64) {
+func (r *rowEncoder) addUint(name rankedName, v uint64) {
 	if v != 0 {
-		r.beginField(c)
+		r.beginField(name)
 		r.addWordlessValue(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
 	}
 }

@@ -435,27 +435,27 @@ func (in *Inflater) flush(sink Sink) bool {
 }
 
 // next decodes a symbol. status is 1 on success, 0 if more bits are needed, and -1 if there is no such code.
-func (t *huffmanTable) next(z *Inflater) (symbol uint, status int) {
-	if e := t.fast[z.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= z.numBits {
-		z.takeBits(uint(e & 15))
+func (t *huffmanTable) next(inflater *Inflater) (symbol uint, status int) {
+	if e := t.fast[inflater.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= inflater.numBits {
+		inflater.takeBits(uint(e & 15))
 		return uint(e >> 4), 1
 	}
-	return t.slow(z)
+	return t.slow(inflater)
 }
 
 // slow decodes a symbol bit by bit over the counts of each length.
-func (t *huffmanTable) slow(z *Inflater) (symbol uint, status int) {
+func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 	code := 0
 	first := 0
 	index := 0
 	for n := uint(1); n <= 15; n++ {
-		if n > z.numBits {
+		if n > inflater.numBits {
 			return 0, 0
 		}
-		code |= int(z.bits >> (n - 1) & 1)
+		code |= int(inflater.bits >> (n - 1) & 1)
 		count := int(t.count[n])
 		if code-count < first {
-			z.takeBits(n)
+			inflater.takeBits(n)
 			return uint(t.symbol[index+code-first]), 1
 		}
 		index += count

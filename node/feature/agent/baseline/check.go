@@ -122,7 +122,7 @@ func parse(text string) (d document, err error) {
 	}
 	for i := range d.Checks {
 		c := &d.Checks[i]
-		if slices.ContainsFunc(d.Checks[:i], func(o Check) bool { return o.ID == c.ID }) {
+		if slices.ContainsFunc(d.Checks[:i], func(check Check) bool { return check.ID == c.ID }) {
 			return d, fmt.Errorf("two checks are called %q", c.ID)
 		}
 		if err := c.compile(); err != nil {

@@ -77,16 +77,16 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 		}
 		return true, "", nil
 	case len(c.Running) > 0:
-		if slices.ContainsFunc(programs, func(r inventory.Program) bool {
-			return slices.Contains(c.Running, filepath.Base(r.Path))
+		if slices.ContainsFunc(programs, func(program inventory.Program) bool {
+			return slices.Contains(c.Running, filepath.Base(program.Path))
 		}) {
 			return true, "", nil
 		}
 		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(c.Running, ", ")), nil
 	case len(c.Closed) > 0:
 		for _, r := range programs {
-			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool {
-				return slices.Contains(c.Closed, o.Number)
+			if i := slices.IndexFunc(r.Ports, func(port inventory.Port) bool {
+				return slices.Contains(c.Closed, port.Number)
 			}); i >= 0 {
 				return false, fmt.Sprintf("%s: %d/%s", r.Path, r.Ports[i].Number, r.Ports[i].Transport), nil
 			}

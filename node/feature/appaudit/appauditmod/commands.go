@@ -115,9 +115,9 @@ func businessCheckCommand() command.Command {
 				return nil
 			}
 			return command.PrintAll(f, result.Findings, []string{"time", "check", "source", "about", "why…"},
-				func(x behavior.Finding) []any {
+				func(finding behavior.Finding) []any {
 					return []any{
-						command.FormatTime(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why),
+						command.FormatTime(finding.Time), command.Word(finding.Scenario), finding.Source, finding.Entity, e.Message(finding.Why),
 					}
 				})
 		},

@@ -24,12 +24,12 @@ const (
 // handleInventory registers an operation whose handler takes the service, and reports a missing scan authorisation as
 // api.CodeRefused.
 func handleInventory[I, O any](
-	s *api.Router,
+	r *api.Router,
 	assets *assets.Service,
 	o api.Operation,
 	f func(context.Context, *assets.Service, *I) (O, error),
 ) {
-	api.HandleStored(s, "assets", o, func(ctx context.Context, in *I) (O, error) {
+	api.HandleStored(r, "assets", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, assets, in)
 		if errors.Is(err, scanpermit.ErrRefused) {
 			err = api.Problemf(api.CodeRefused, "", "%v", err)
@@ -46,7 +46,7 @@ func parseAddress(text string) (netip.Addr, error) {
 	return a, nil
 }
 
-func inventoryRoutes(s *api.Router, svc *assets.Service) {
+func inventoryRoutes(r *api.Router, svc *assets.Service) {
 	type addressInput struct {
 		IP string `path:"ip" maxLength:"64"`
 	}
@@ -54,7 +54,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		IP    string       `path:"ip" maxLength:"64"`
 		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteInventory,
 		ID:      "inventory",
@@ -64,7 +64,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		func(ctx context.Context, service *assets.Service, in *assets.Filter) (assets.Listing, error) {
 			return service.Search(ctx, *in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteAddress,
 		ID:      "address",
@@ -78,7 +78,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 			}
 			return service.Profile(ctx, in.Scope, a, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "POST",
 		Path:    RouteInventory,
 		ID:      "claim-machine",
@@ -88,7 +88,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		func(ctx context.Context, service *assets.Service, in *api.Body[directory.Asset]) (*directory.Asset, error) {
 			return service.Claim(ctx, in.Body)
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteAddress,
 		ID:      "forget-machine",
@@ -104,7 +104,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 			return struct{}{}, err
 		})
 
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteScans,
 		ID:      "scans",
@@ -114,7 +114,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]assets.Progress, error) {
 			return service.Scans.List()
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "POST",
 		Path:    RouteScans,
 		ID:      "save-scan",
@@ -124,7 +124,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		func(ctx context.Context, service *assets.Service, in *api.Body[assets.Scan]) (*assets.Scan, error) {
 			return service.Scans.Save(ctx, in.Body)
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteScans + "/{id}",
 		ID:      "remove-scan",
@@ -137,7 +137,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 
 	// Filing and withdrawing authorisations needs RightIssue, the right to issue policies. The role that orders scans
 	// cannot authorise them.
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteAuthorisations,
 		ID:      "authorisations",
@@ -147,7 +147,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]*scanpermit.Permit, error) {
 			return service.Permits.List()
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "POST",
 		Path:    RouteAuthorisations,
 		ID:      "save-authorisation",
@@ -157,7 +157,7 @@ func inventoryRoutes(s *api.Router, svc *assets.Service) {
 		func(ctx context.Context, service *assets.Service, in *api.Body[scanpermit.Permit]) (*scanpermit.Permit, error) {
 			return service.Permits.Save(ctx, in.Body)
 		})
-	handleInventory(s, svc, api.Operation{
+	handleInventory(r, svc, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteAuthorisations + "/{id}",
 		ID:      "withdraw-authorisation",

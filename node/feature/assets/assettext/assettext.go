@@ -26,16 +26,16 @@ type Text struct{ command.Env }
 func For(f *command.Flags) Text { return Text{f.Env} }
 
 // Table formats items in columns.
-func Table[T any](x Text, items []T, header []string, row func(T) []any) string {
+func Table[T any](text Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
-		return x.T("none\n")
+		return text.T("none\n")
 	}
 	t := terminal.NewTable(header...)
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
 	var out strings.Builder
-	_ = t.Print(x.TranslatingWriter(&out)) // writes to a Builder cannot fail
+	_ = t.Print(text.TranslatingWriter(&out)) // writes to a Builder cannot fail
 	return out.String()
 }
 
@@ -98,10 +98,10 @@ func (te Text) Facts(namesAndValues ...string) (out string) {
 }
 
 // translateAll translates a list of the program's own words, and joins them with spaces.
-func translateAll[T ~string](x Text, list []T) string {
+func translateAll[T ~string](text Text, list []T) string {
 	var words []string
 	for _, word := range list {
-		words = append(words, x.T(string(word)))
+		words = append(words, text.T(string(word)))
 	}
 	return strings.Join(words, " ")
 }
@@ -109,17 +109,17 @@ func translateAll[T ~string](x Text, list []T) string {
 func formatList(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
 // Address formats the details of an address.
-func (te Text) Address(p Address) (out string) {
+func (te Text) Address(address Address) (out string) {
 	switch {
-	case p.Row != nil:
-		out = te.internalAsset(p.Row) + te.Facts("also at", formatList(p.Elsewhere))
-	case p.Inside:
-		out = te.Sprintf("%s is inside, and neither registered nor found\n", p.IP)
+	case address.Row != nil:
+		out = te.internalAsset(address.Row) + te.Facts("also at", formatList(address.Elsewhere))
+	case address.Inside:
+		out = te.Sprintf("%s is inside, and neither registered nor found\n", address.IP)
 	default:
-		out = te.Sprintf("%s is outside\n", p.IP) + te.Facts("first seen", FormatTime(p.Seen.First))
+		out = te.Sprintf("%s is outside\n", address.IP) + te.Facts("first seen", FormatTime(address.Seen.First))
 	}
-	out += te.Sprintf("\nAlerts of the last day: %d\n", p.AlertGroups) +
-		Table(te, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"},
+	out += te.Sprintf("\nAlerts of the last day: %d\n", address.AlertGroups) +
+		Table(te, address.Alerts, []string{"last", "level", "count", "source", "target", "message…"},
 			func(g triage.Group) []any {
 				return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
 			})
@@ -128,7 +128,7 @@ func (te Text) Address(p Address) (out string) {
 		return FormatTime(t)
 	}
 	out += te.T("\nLogins of the last day\n") +
-		Table(te, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
+		Table(te, address.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
 			return []any{
 				at(e["@timestamp"]),
 				e["event.dataset"],
@@ -139,8 +139,8 @@ func (te Text) Address(p Address) (out string) {
 			}
 		})
 	return out + te.T("\nConnections from it in the last day\n") +
-		Table(te, p.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
-		te.Facts("incomplete", te.Message(p.Missing))
+		Table(te, address.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
+		te.Facts("incomplete", te.Message(address.Missing))
 }
 
 func (te Text) internalAsset(r *assets.Row) string {
@@ -158,16 +158,16 @@ func (te Text) internalAsset(r *assets.Row) string {
 	}
 	out += te.T("\nServices\n") +
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},
-			func(s asset.OpenPort) []any {
-				serves := formatList(s.Clients)
-				if !s.Exposed.IsZero() {
+			func(port asset.OpenPort) []any {
+				serves := formatList(port.Clients)
+				if !port.Exposed.IsZero() {
 					serves = te.T("the Internet") + " " + serves
 				}
 				return []any{
-					s.Name(),
-					s.Protocol,
-					strings.TrimSpace(s.Product + " " + s.Version),
-					FormatTime(s.First),
+					port.Name(),
+					port.Protocol,
+					strings.TrimSpace(port.Product + " " + port.Version),
+					FormatTime(port.First),
 					serves,
 				}
 			})

@@ -28,8 +28,8 @@ const (
 
 // handleDataRoute registers a route, and converts errors of the document store and a missing scan authorization into
 // API problems.
-func handleDataRoute[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
-	api.Handle(s, "data", o, func(ctx context.Context, in *I) (O, error) {
+func handleDataRoute[I, O any](r *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
+	api.Handle(r, "data", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		if errors.Is(err, scanpermit.ErrRefused) {
 			err = api.Problemf(api.CodeRefused, "", "%v", err)
@@ -38,11 +38,11 @@ func handleDataRoute[I, O any](s *api.Router, o api.Operation, f func(context.Co
 	})
 }
 
-func handleDataAction[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	handleDataRoute(s, o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
+func handleDataAction[I any](r *api.Router, o api.Operation, f func(context.Context, *I) error) {
+	handleDataRoute(r, o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
 }
 
-func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapter) {
+func dataRoutes(r *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapter) {
 	catalog, triageService := catalog, groups
 	type (
 		pathID struct {
@@ -53,7 +53,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 			Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
 		}
 	)
-	handleDataRoute(s, api.Operation{
+	handleDataRoute(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataPosture,
 		ID:      "data-posture",
@@ -68,7 +68,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 			}
 			return catalog.Posture(in.Scope, threats)
 		})
-	handleDataRoute(s, api.Operation{
+	handleDataRoute(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataClasses,
 		ID:      "data-classes",
@@ -76,7 +76,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "The classes of data that are in force",
 	},
 		func(context.Context, *api.NoInput) ([]dataclass.Class, error) { return catalog.Scheme().Classes, nil })
-	handleDataRoute(s, api.Operation{
+	handleDataRoute(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataSources,
 		ID:      "data-sources",
@@ -84,7 +84,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "Databases, shares and APIs of this site",
 	},
 		func(context.Context, *api.NoInput) ([]datasec.Source, error) { return catalog.Sources() })
-	handleDataAction(s, api.Operation{
+	handleDataAction(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteDataSources,
 		ID:      "save-data-source",
@@ -92,7 +92,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "Add a source of data, or change one",
 	},
 		func(ctx context.Context, in *api.Body[datasec.Source]) error { return catalog.Save(ctx, in.Body) })
-	handleDataAction(s, api.Operation{
+	handleDataAction(r, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteDataSource,
 		ID:      "remove-data-source",
@@ -100,7 +100,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "Forget a source and what was found in it",
 	},
 		func(ctx context.Context, in *pathID) error { return catalog.Remove(ctx, in.ID) })
-	handleDataAction(s, api.Operation{
+	handleDataAction(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteDataSearch,
 		ID:      "search-data-source",
@@ -108,7 +108,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "Have a source searched now",
 	},
 		func(ctx context.Context, in *pathID) error { return catalog.Search(ctx, in.ID) })
-	handleDataRoute(s, api.Operation{
+	handleDataRoute(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataAssets,
 		ID:      "data-assets",
@@ -116,7 +116,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "Tables, files and endpoints of this site, with class and grade",
 	},
 		func(_ context.Context, f *datasec.Filter) (datasec.Listing, error) { return catalog.Assets(*f) })
-	handleDataRoute(s, api.Operation{
+	handleDataRoute(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataAsset,
 		ID:      "data-asset",
@@ -124,7 +124,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Summary: "One data asset with its fields",
 	},
 		func(_ context.Context, in *pathID) (datasec.Asset, error) { return catalog.Asset(in.ID) })
-	handleDataAction(s, api.Operation{
+	handleDataAction(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteDataCorrections,
 		ID:      "correct-data",
@@ -134,7 +134,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		func(ctx context.Context, in *api.Body[datasec.Correction]) error {
 			return catalog.Correct(ctx, in.Body)
 		})
-	handleDataAction(s, api.Operation{
+	handleDataAction(r, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteDataCorrection,
 		ID:      "withdraw-data-correction",

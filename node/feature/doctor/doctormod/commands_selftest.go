@@ -70,12 +70,12 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-func printSelfTest(e command.Env, r api.SelfTest, lang string) {
+func printSelfTest(e command.Env, test api.SelfTest, lang string) {
 	states := map[string]api.Wording{
 		api.StagePassed: {ZH: "通过", EN: "passed"}, api.StageNotSetUp: {ZH: "未设置", EN: "not set up"},
 		api.StageFailed: {ZH: "失败", EN: "FAILED"}, api.StageSkipped: {ZH: "未测", EN: "skipped"},
 	}
-	for _, s := range r.Stages {
+	for _, s := range test.Stages {
 		state := terminal.Pad(states[s.State].In(lang), 11)
 		out := e.Stdout
 		if s.State == api.StageFailed {
@@ -88,5 +88,5 @@ func printSelfTest(e command.Env, r api.SelfTest, lang string) {
 		}
 	}
 	command.PrintBlindSpots(e.Stdout,
-		slices.DeleteFunc(r.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
+		slices.DeleteFunc(test.BlindSpots, func(s api.BlindSpot) bool { return s.Severity == api.SeverityNote }), lang)
 }

@@ -16,9 +16,9 @@ const (
 	RouteFeeds            = api.Prefix + "/feeds"
 )
 
-func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) api.Feeds) {
+func inspectionRoutes(r *api.Router, doc *doctor.Doctor, feeds func(id string) api.Feeds) {
 	const tag = "node"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteDoctor,
 		ID:      "doctor",
@@ -26,7 +26,7 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 		Summary: "What is wrong with the node or its machine, and what to do",
 	},
 		func(ctx context.Context, _ *api.NoInput) (api.Diagnosis, error) { return doc.Diagnose(ctx) })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteCompliance,
 		ID:      "compliance",
@@ -34,7 +34,7 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 		Summary: "Clauses of the standards with their evidence",
 	},
 		func(ctx context.Context, _ *api.NoInput) (api.Compliance, error) { return doc.Compliance(ctx) })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteComplianceExport,
 		ID:       "export-compliance",
@@ -49,7 +49,7 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 	type feedQuery struct {
 		ID string `query:"id" doc:"the feed whose samples are wanted"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteFeeds,
 		ID:      "feeds",
@@ -62,7 +62,7 @@ func inspectionRoutes(s *api.Router, doc *doctor.Doctor, feeds func(id string) a
 // RouteSelfTest runs a self-test.
 const RouteSelfTest = api.Prefix + "/selftest"
 
-func selfTestRoutes(s *api.Router, selfTest func(context.Context, api.SelfTestRequest) (api.SelfTest, error)) {
+func selfTestRoutes(r *api.Router, selfTest func(context.Context, api.SelfTestRequest) (api.SelfTest, error)) {
 	o := api.Operation{
 		Method:  "POST",
 		Path:    RouteSelfTest,
@@ -71,7 +71,7 @@ func selfTestRoutes(s *api.Router, selfTest func(context.Context, api.SelfTestRe
 		Need:    user.RightSystem,
 		Summary: "Pass a harmless test event through detection, ledger, notification and the parent",
 	}
-	api.Handle(s, "node", o, func(ctx context.Context, in *api.Body[api.SelfTestRequest]) (api.SelfTest, error) {
+	api.Handle(r, "node", o, func(ctx context.Context, in *api.Body[api.SelfTestRequest]) (api.SelfTest, error) {
 		return selfTest(ctx, in.Body)
 	})
 }

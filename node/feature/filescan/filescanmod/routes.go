@@ -21,9 +21,9 @@ type SampleUpload struct {
 	Content []byte `json:"content" doc:"at most 32 MiB"`
 }
 
-func sampleRoutes(s *api.Router, scanner *filescan.Service) {
+func sampleRoutes(r *api.Router, scanner *filescan.Service) {
 	const tag = "Files"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteSamples,
 		ID:      "specimens",
@@ -37,7 +37,7 @@ func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 		// Digest is the file's SHA-256, or a prefix that matches only one file.
 		Digest string `path:"sha256" maxLength:"64" doc:"or a beginning that only one has"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteSample,
 		ID:      "specimen",
@@ -47,7 +47,7 @@ func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 		func(_ context.Context, in *digestInput) (filescan.File, error) {
 			return toAPIProblem(scanner.File(in.Digest))
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:      "POST",
 		Path:        RouteSamples,
 		ID:          "judge-specimen",

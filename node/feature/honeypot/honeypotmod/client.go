@@ -15,8 +15,8 @@ func Honeypots(ctx context.Context, c *api.Client) ([]honeypot.Honeypot, error) 
 }
 
 // SetHoneypot adds or updates a honeypot.
-func SetHoneypot(ctx context.Context, c *api.Client, d honeypot.Honeypot) error {
-	_, err := api.Post[struct{}](ctx, c, RouteHoneypots, d)
+func SetHoneypot(ctx context.Context, c *api.Client, h honeypot.Honeypot) error {
+	_, err := api.Post[struct{}](ctx, c, RouteHoneypots, h)
 	return err
 }
 

@@ -22,13 +22,13 @@ const (
 	RouteHoneypotReport      = RouteHoneypotReports + "/{id}"
 )
 
-func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesPort) {
+func honeypotRoutes(router *api.Router, svc *honeypot.Service, engine casesmod.CasesPort) {
 	const tag = "decoys"
 	type printInput struct {
 		ID     string `path:"id" maxLength:"64"`
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypots,
 		ID:      "decoys",
@@ -36,7 +36,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		Summary: "The site's decoys",
 	},
 		func(context.Context, *api.NoInput) ([]honeypot.Honeypot, error) { return svc.Honeypots() })
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:          "POST",
 		Path:            RouteHoneypots,
 		ID:              "set-decoy",
@@ -47,7 +47,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		func(ctx context.Context, in *api.Body[honeypot.Honeypot]) (struct{}, error) {
 			return struct{}{}, svc.Set(ctx, in.Body)
 		})
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteHoneypot,
 		ID:      "remove-decoy",
@@ -57,7 +57,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		func(ctx context.Context, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.Remove(ctx, in.ID)
 		})
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotConnections,
 		ID:      "decoy-touches",
@@ -67,7 +67,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		func(_ context.Context, in *honeypot.Filter) ([]honeypot.Connection, error) {
 			return svc.Connections(*in)
 		})
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotConnection,
 		ID:      "decoy-touch",
@@ -77,7 +77,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		func(_ context.Context, in *api.PathName) (honeypot.Connection, error) {
 			return svc.Connection(in.ID)
 		})
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotReports,
 		ID:      "decoy-reports",
@@ -85,7 +85,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		Summary: "The reports of seven days",
 	},
 		func(context.Context, *api.NoInput) ([]honeypot.Report, error) { return svc.Reports() })
-	api.HandleStored(s, tag, api.Operation{
+	api.HandleStored(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteHoneypotReport,
 		ID:      "decoy-report",
@@ -95,7 +95,7 @@ func honeypotRoutes(s *api.Router, svc *honeypot.Service, engine casesmod.CasesP
 		func(_ context.Context, in *api.PathName) (*honeypot.Report, error) {
 			return svc.Report(in.ID)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{
+	casesmod.HandleFile(router, engine, api.Operation{
 		Path:    RouteHoneypotReport + "/print",
 		ID:      "print-decoy-report",
 		Summary: "A report of the decoys as a document",

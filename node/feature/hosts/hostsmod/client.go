@@ -20,10 +20,10 @@ func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
 }
 
 // Hosts lists hosts, the worst first.
-func Hosts(ctx context.Context, c *api.Client, q hosts.Filter) (hosts.Page, error) {
+func Hosts(ctx context.Context, c *api.Client, filter hosts.Filter) (hosts.Page, error) {
 	return api.Get[hosts.Page](ctx, c, routeHosts,
-		api.Values("q", q.Text, "state", q.State, "lacks", q.Lacks, "fails", q.Fails, "offset", strconv.Itoa(q.Offset),
-			"limit", strconv.Itoa(q.Limit)))
+		api.Values("q", filter.Text, "state", filter.State, "lacks", filter.Lacks, "fails", filter.Fails, "offset", strconv.Itoa(filter.Offset),
+			"limit", strconv.Itoa(filter.Limit)))
 }
 
 // Host returns the details of one host.
@@ -32,8 +32,8 @@ func Host(ctx context.Context, c *api.Client, host string) (hosts.Host, error) {
 }
 
 // IsolateHost isolates a host from its network.
-func IsolateHost(ctx context.Context, c *api.Client, host string, r HostIsolate) error {
-	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", r)
+func IsolateHost(ctx context.Context, c *api.Client, host string, isolate HostIsolate) error {
+	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", isolate)
 }
 
 // ReleaseHost ends a host's isolation.
@@ -61,8 +61,8 @@ func RemoveHost(ctx context.Context, c *api.Client, host string) error {
 }
 
 // InviteHosts creates an enrolment token.
-func InviteHosts(ctx context.Context, c *api.Client, r HostInvite) (hosts.Invitation, error) {
-	return api.Post[hosts.Invitation](ctx, c, routeHostInvitations, r)
+func InviteHosts(ctx context.Context, c *api.Client, invite HostInvite) (hosts.Invitation, error) {
+	return api.Post[hosts.Invitation](ctx, c, routeHostInvitations, invite)
 }
 
 // HostInvitations lists the tokens that can still be used.
@@ -91,13 +91,13 @@ func HostUpdates(ctx context.Context, c *api.Client) ([]hosts.Progress, error) {
 }
 
 // AnnounceHostUpdate announces an update.
-func AnnounceHostUpdate(ctx context.Context, c *api.Client, r HostAnnounce) (hosts.Update, error) {
-	return api.Post[hosts.Update](ctx, c, routeHostUpdates, r)
+func AnnounceHostUpdate(ctx context.Context, c *api.Client, announce HostAnnounce) (hosts.Update, error) {
+	return api.Post[hosts.Update](ctx, c, routeHostUpdates, announce)
 }
 
 // PushHostUpdate starts the roll-out of an update.
-func PushHostUpdate(ctx context.Context, c *api.Client, id string, r HostPush) error {
-	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", r)
+func PushHostUpdate(ctx context.Context, c *api.Client, id string, push HostPush) error {
+	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", push)
 }
 
 // HaltHostUpdate stops the roll-out of an update.

@@ -422,7 +422,7 @@ func pushUpdate(f *command.Flags) hostAction {
 	}
 }
 
-func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, r HostPush) error {
+func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push HostPush) error {
 	if !f.WillPrompt() {
 		return nil
 	}
@@ -435,5 +435,5 @@ func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, r HostPus
 		update = all[i].Name + " " + all[i].To
 	}
 	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
-		update, cmp.Or(strings.Join(r.First, ", "), f.T("two hosts")), r.Soak)
+		update, cmp.Or(strings.Join(push.First, ", "), f.T("two hosts")), push.Soak)
 }

@@ -215,12 +215,12 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 }
 
 // hostUpdateRoutes registers the routes that announce updates and push them to hosts.
-func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
+func hostUpdateRoutes(r *api.Router, svc *hosts.Service) {
 	type push struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body HostPush
 	}
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(r, "hosts", api.Operation{
 		Method:  "GET",
 		Path:    routeHostUpdates,
 		ID:      "host-updates",
@@ -228,7 +228,7 @@ func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Patches and libraries, and how far hosts are with them",
 	},
 		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return svc.Updates() })
-	api.HandleStored(s, "hosts", api.Operation{
+	api.HandleStored(r, "hosts", api.Operation{
 		Method: "POST",
 		Path:   routeHostUpdates,
 		ID:     "announce-host-update",
@@ -237,9 +237,9 @@ func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 		BodyMax: HostUpdateBytesMax * 3 / 2,
 		Summary: "Announce a patch or a library",
 	}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
-		return announce(ctx, s, svc, in)
+		return announce(ctx, r, svc, in)
 	})
-	handleNoResult(s, api.Operation{
+	handleNoResult(r, api.Operation{
 		Method:   "POST",
 		Path:     routeHostUpdate + "/push",
 		ID:       "push-host-update",
@@ -248,7 +248,7 @@ func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 		Summary:  "Send an update to two hosts, and then to all",
 	},
 		func(ctx context.Context, in *push) error { return svc.Push(ctx, in.ID, in.Body.First, in.Body.Soak) })
-	handleNoResult(s, api.Operation{
+	handleNoResult(r, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostUpdate + "/push",
 		ID:      "halt-host-update",
@@ -256,7 +256,7 @@ func hostUpdateRoutes(s *api.Router, svc *hosts.Service) {
 		Summary: "Send an update to no further host",
 	},
 		func(ctx context.Context, in *idInput) error { return svc.Halt(ctx, in.ID) })
-	handleNoResult(s, api.Operation{
+	handleNoResult(r, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostUpdate,
 		ID:      "withdraw-host-update",

@@ -62,8 +62,8 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 		p, err := netip.ParsePrefix(network)
 		return err == nil && p.Contains(j.Target)
 	}
-	i := slices.IndexFunc(subnets, func(n subnet) bool {
-		return n.VPC == values.one("vpc") && (containsTarget(n.CIDR) || containsTarget(n.CIDR6))
+	i := slices.IndexFunc(subnets, func(s subnet) bool {
+		return s.VPC == values.one("vpc") && (containsTarget(s.CIDR) || containsTarget(s.CIDR6))
 	})
 	if i < 0 {
 		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, values.one("vpc"), j.Target)
@@ -95,7 +95,7 @@ func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string
 		return "", nil
 	}
 	subnets, err := s.subnets(ctx, values)
-	if err != nil || slices.ContainsFunc(subnets, func(n subnet) bool { return n.VPC != subnets[0].VPC }) {
+	if err != nil || slices.ContainsFunc(subnets, func(s subnet) bool { return s.VPC != subnets[0].VPC }) {
 		warning = "the device names no VPC, so the address was looked for in all of the project's: check the machine, and set vpc"
 	}
 	return warning, nil

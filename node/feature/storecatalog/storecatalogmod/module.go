@@ -128,16 +128,16 @@ func runList(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if err := command.PrintAll(f, list, []string{"class", "store", "placement", "days", "count", "by node…"},
-		func(d storecatalog.StoredClass) []any {
+		func(class storecatalog.StoredClass) []any {
 			var nodes []string
-			for _, n := range d.Nodes {
+			for _, n := range class.Nodes {
 				nodes = append(nodes, fmt.Sprint(n.Node, "=", n.Count))
 			}
 			var days any = ""
-			if d.Days > 0 {
-				days = d.Days
+			if class.Days > 0 {
+				days = class.Days
 			}
-			return []any{d.Class, d.Store, d.Placement, days, d.Count, strings.Join(nodes, " ")}
+			return []any{class.Class, class.Store, class.Placement, days, class.Count, strings.Join(nodes, " ")}
 		}); err != nil {
 		return err
 	}

@@ -73,13 +73,13 @@ func (te Text) Candidates(p sharing.CandidatePage) string {
 // Shared formats the indicators that a site shares.
 func (te Text) Shared(p sharing.SharedPage) string {
 	out := table(te, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"},
-		func(r sharing.SharedIndicator) []any {
+		func(indicator sharing.SharedIndicator) []any {
 			return []any{
-				r.Key,
-				command.Word(r.Evidence.Basis),
-				r.Confidence,
-				te.formatTime(r.Evidence.Last, time.DateTime),
-				evidence(r.Evidence, r.Name),
+				indicator.Key,
+				command.Word(indicator.Evidence.Basis),
+				indicator.Confidence,
+				te.formatTime(indicator.Evidence.Last, time.DateTime),
+				evidence(indicator.Evidence, indicator.Name),
 			}
 		}) + te.truncationNote(len(p.Rows), p.Total)
 	if p.LeftOut > 0 {

@@ -30,7 +30,7 @@ func (te Text) pair(width int, name, value string) string {
 	return te.Line("%s %s", terminal.Pad(te.T(name), width), value)
 }
 
-func table[T any](x Text, items []T, header []string, row func(T) []any) string {
+func table[T any](text Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return ""
 	}
@@ -39,7 +39,7 @@ func table[T any](x Text, items []T, header []string, row func(T) []any) string 
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
-	_ = t.Print(x.TranslatingWriter(&b)) // writing to a strings.Builder never fails
+	_ = t.Print(text.TranslatingWriter(&b)) // writing to a strings.Builder never fails
 	return b.String()
 }
 

@@ -51,11 +51,11 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 		if ok {
 			return branch
 		}
-		if i := slices.IndexFunc(children, func(c identity.Site) bool {
-			return s.cfg.Tree.Contains(c, origin)
+		if i := slices.IndexFunc(children, func(site identity.Site) bool {
+			return s.cfg.Tree.Contains(site, origin)
 		}); i >= 0 {
-			if certifier := slices.IndexFunc(children, func(c identity.Site) bool {
-				return c.Contains(origin)
+			if certifier := slices.IndexFunc(children, func(site identity.Site) bool {
+				return site.Contains(origin)
 			}); certifier >= 0 {
 				i = certifier
 			}

@@ -43,8 +43,8 @@ func ImportIntel(ctx context.Context, c *api.Client, in threatintel.Import) (thr
 }
 
 // ExportIntel returns the intelligence store as a file.
-func ExportIntel(ctx context.Context, c *api.Client, x threatintel.Export) (threatintel.Exported, error) {
-	return api.Post[threatintel.Exported](ctx, c, RouteIntel+"/export", x)
+func ExportIntel(ctx context.Context, c *api.Client, export threatintel.Export) (threatintel.Exported, error) {
+	return api.Post[threatintel.Exported](ctx, c, RouteIntel+"/export", export)
 }
 
 // IntelSources lists the sources.

@@ -310,9 +310,9 @@ func intelExportCommand() command.Command {
 					err = os.WriteFile(f.Args[0], x.Content, 0o640)
 				}
 				x.Content = nil
-				return command.Present(f, x, err, func(x threatintel.Exported) string {
-					return inteltext.For(f).Line("%d indicators written as %s", x.Indicators, *to) +
-						LossLines(f.Env, x.Losses)
+				return command.Present(f, x, err, func(exported threatintel.Exported) string {
+					return inteltext.For(f).Line("%d indicators written as %s", exported.Indicators, *to) +
+						LossLines(f.Env, exported.Losses)
 				})
 			}
 		})
@@ -407,8 +407,8 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
 	s.Private = s.Private ||
 		!privateGiven &&
-			slices.ContainsFunc(known, func(k threatintel.SourceState) bool {
-				return k.Mine && k.Name == s.Name && k.Private
+			slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
+				return source.Mine && source.Name == s.Name && source.Private
 			})
 	return SetIntelSource(ctx, c, s)
 }

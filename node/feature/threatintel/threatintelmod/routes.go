@@ -38,12 +38,12 @@ type IntelKey struct {
 
 // handleIntel is like api.HandleStored, but passes the service to f and converts feed errors.
 func handleIntel[I, O any](
-	s *api.Router,
+	r *api.Router,
 	svc *threatintel.Service,
 	o api.Operation,
 	f func(context.Context, *threatintel.Service, *I) (O, error),
 ) {
-	api.HandleStored(s, "intel", o, func(ctx context.Context, in *I) (O, error) {
+	api.HandleStored(r, "intel", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, svc, in)
 		if errors.Is(err, threatintel.ErrFeed) {
 			err = api.Problemf(api.CodeRefused, "the source's previous content stays in force", "%v", err)
@@ -52,12 +52,12 @@ func handleIntel[I, O any](
 	})
 }
 
-func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Service) {
+func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Service) {
 	type entryInput struct {
 		Key   string `query:"key" required:"true" maxLength:"4200" doc:"or a bare value"`
 		Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$"`
 	}
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteIntel,
 		ID:      "intel",
@@ -67,7 +67,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		func(ctx context.Context, intel *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
 			return intel.List(ctx, *in)
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteIntel + "/issued",
 		ID:      "intel-issued",
@@ -79,7 +79,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		) (threatintel.IssuedPage, error) {
 			return intel.Issued(ctx, *in)
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteIntel + "/entry",
 		ID:      "intel-entry",
@@ -89,7 +89,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		func(_ context.Context, intel *threatintel.Service, in *entryInput) (threatintel.Details, error) {
 			return intel.Details(in.Key, in.Scope)
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:   "POST",
 		Path:     RouteIntel + "/lookup",
 		ID:       "intel-lookup",
@@ -102,7 +102,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 			findings := intel.LookupAll(in.Body.Values)
 			return findings, shared.AddCandidates(findings)
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:   "POST",
 		Path:     RouteIntel + "/cloud",
 		ID:       "intel-cloud",
@@ -114,7 +114,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
 			return intel.QueryCloud(ctx, in.Body.Key)
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:   "POST",
 		Path:     RouteIntel,
 		ID:       "intel-decide",
@@ -126,7 +126,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 			key, err := intel.Decide(ctx, in.Body)
 			return IntelKey{key}, err
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:      "POST",
 		Path:        RouteIntel + "/import",
 		ID:          "intel-import",
@@ -138,7 +138,7 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 	}, func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
 		return intel.Import(ctx, in.Body)
 	})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:   "POST",
 		Path:     RouteIntel + "/export",
 		ID:       "intel-export",
@@ -152,11 +152,11 @@ func intelRoutes(s *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		) (threatintel.Exported, error) {
 			return intel.Export(ctx, in.Body)
 		})
-	templateRoute(s)
-	intelSourceRoutes(s, svc)
+	templateRoute(r)
+	intelSourceRoutes(r, svc)
 }
 
-func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
+func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
 	type sourceInput struct {
 		Name string `path:"name" maxLength:"48"`
 	}
@@ -170,7 +170,7 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 			Approval: user.ApprovePolicies,
 		}
 	}
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteIntelSources,
 		ID:      "intel-sources",
@@ -180,22 +180,22 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 		func(_ context.Context, intel *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
 			return intel.Sources()
 		})
-	handleIntel(s, svc,
+	handleIntel(r, svc,
 		change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
 			return struct{}{}, intel.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	handleIntel(s, svc,
+	handleIntel(r, svc,
 		change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
 		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
 			return struct{}{}, intel.RemoveSource(ctx, in.Name)
 		})
-	handleIntel(s, svc,
+	handleIntel(r, svc,
 		change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
 		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
 			return struct{}{}, intel.Undo(ctx, in.Name)
 		})
-	handleIntel(s, svc, api.Operation{
+	handleIntel(r, svc, api.Operation{
 		Method:      "POST",
 		Path:        RouteIntelSource + "/pull",
 		ID:          "pull-intel-source",
@@ -210,8 +210,8 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 
 // taxiiHandler serves TAXII. It requires the right to read policies, so that a token made for a partner gives no access
 // to alerts.
-func taxiiHandler(s *api.Router, svc *threatintel.Service) http.Handler {
-	server := taxii.Handler(svc, "Fengsui "+s.Core.Site)
+func taxiiHandler(router *api.Router, svc *threatintel.Service) http.Handler {
+	server := taxii.Handler(svc, "Fengsui "+router.Core.Site)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := api.CallerOf(r.Context()).Refusal(&api.Operation{Need: user.RightPolicies}); p != nil {
 			taxii.Refuse(w, p.GetStatus(), p.Error())

@@ -16,7 +16,7 @@ import (
 // RouteIntelTemplate serves an empty table for an import.
 const RouteIntelTemplate = RouteIntel + "/template"
 
-func templateRoute(s *api.Router) {
+func templateRoute(r *api.Router) {
 	type (
 		request struct {
 			Format   string `query:"format" enum:"xlsx,csv" default:"xlsx"`
@@ -35,7 +35,7 @@ func templateRoute(s *api.Router) {
 		Need:    user.RightAlerts,
 		Summary: "A table to fill in with indicators",
 	}
-	huma.Register(s.Huma, o.Describe("intel"), func(ctx context.Context, in *request) (*file, error) {
+	huma.Register(r.Huma, o.Describe("intel"), func(ctx context.Context, in *request) (*file, error) {
 		rows := table.Template(flat.Fields(), in.Language != "en")
 		var content bytes.Buffer
 		if err := spreadsheet.Write(&content, in.Format, spreadsheet.Table{
@@ -43,7 +43,7 @@ func templateRoute(s *api.Router) {
 			Columns: rows[0],
 			Rows:    rows[1:],
 		}); err != nil {
-			return nil, s.Problem(ctx, o.ID, err)
+			return nil, r.Problem(ctx, o.ID, err)
 		}
 		return &file{
 			spreadsheet.MediaType(in.Format),

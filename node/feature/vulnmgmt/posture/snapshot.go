@@ -146,8 +146,8 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 	return snap, nil
 }
 
-func (k assetKey) compare(q assetKey) int {
-	return cmp.Or(cmp.Compare(k.site, q.site), k.addr.Compare(q.addr), cmp.Compare(k.name, q.name))
+func (k assetKey) compare(key assetKey) int {
+	return cmp.Or(cmp.Compare(k.site, key.site), k.addr.Compare(key.addr), cmp.Compare(k.name, key.name))
 }
 
 func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {

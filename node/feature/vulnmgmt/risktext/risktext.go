@@ -68,14 +68,14 @@ func (te Text) Reasons(list []string) string {
 	return joinWords(all...)
 }
 
-func title(w *vulnmgmt.Row) string {
+func title(row *vulnmgmt.Row) string {
 	switch {
-	case w == nil:
+	case row == nil:
 		return ""
-	case w.Title == w.Number:
-		return joinWords(w.Number, cmp.Or(w.TitleZH, w.Component))
+	case row.Title == row.Number:
+		return joinWords(row.Number, cmp.Or(row.TitleZH, row.Component))
 	}
-	return terminal.Cut(joinWords(w.Number, w.Title), 70)
+	return terminal.Cut(joinWords(row.Number, row.Title), 70)
 }
 
 // Vulnerabilities formats a listing, or its groups if it has any.
@@ -100,8 +100,8 @@ func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 }
 
 // State formats the current state of a vulnerability.
-func (te Text) State(w vulnmgmt.Row) string {
-	return joinWords(te.Sprintf("%s on %s is %s", title(&w), hostPort(w.Host, w.Port), command.Word(w.State))) + "\n"
+func (te Text) State(row vulnmgmt.Row) string {
+	return joinWords(te.Sprintf("%s on %s is %s", title(&row), hostPort(row.Host, row.Port), command.Word(row.State))) + "\n"
 }
 
 // Vulnerability formats the details of one vulnerability.
@@ -180,13 +180,13 @@ func (te Text) formatRisk(c risk.Cell) string {
 }
 
 // Assets formats the assets ranked by risk.
-func (te Text) Assets(l posture.Assets) string {
+func (te Text) Assets(assets posture.Assets) string {
 	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
-	for _, a := range l.Rows {
+	for _, a := range assets.Rows {
 		t.Row(te.formatRisk(a.Rating.Risk), a.Rating.Value, a.Rating.Threat, a.Rating.Weakness, a.Site,
 			joinWords(a.Host, a.Name), te.translateAll(a.Marks))
 	}
-	return te.render(t) + te.Sprintf("%d of %d shown\n", len(l.Rows), l.Total)
+	return te.render(t) + te.Sprintf("%d of %d shown\n", len(assets.Rows), assets.Total)
 }
 
 // Threats formats observed and potential threats in one table.

@@ -79,12 +79,12 @@ func vulnTicketCommand() command.Command {
 			unit := f.String("unit", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.Order{IDs: f.Args, Unit: *unit})
-				return command.Present(f, ticket, err, func(t cases.Row) string {
-					if t.Sent.IsZero() {
+				return command.Present(f, ticket, err, func(row cases.Row) string {
+					if row.Sent.IsZero() {
 						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n",
-							t.Number)
+							row.Number)
 					}
-					return f.Sprintf("ticket %s is sent to %s\n", t.Number, terminal.Clean(t.Unit.Name))
+					return f.Sprintf("ticket %s is sent to %s\n", row.Number, terminal.Clean(row.Unit.Name))
 				})
 			}
 		})

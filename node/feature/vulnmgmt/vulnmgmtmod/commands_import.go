@@ -122,13 +122,13 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	vulns := vuln.Merge(findings)
 	isExposed := vuln.Among(exposed, findings)
 	isImportant := vuln.Among(important, findings)
-	vuln.Rank(vulns, func(w vuln.Vulnerability) vuln.Circumstances {
-		entry := catalog.Entry(w.ID)
+	vuln.Rank(vulns, func(vulnerability vuln.Vulnerability) vuln.Circumstances {
+		entry := catalog.Entry(vulnerability.ID)
 		return vuln.Circumstances{
 			Exploited: entry.Exploited,
 			EPSS:      entry.EPSS,
-			Exposed:   isExposed[w.Host],
-			Important: isImportant[w.Host],
+			Exposed:   isExposed[vulnerability.Host],
+			Important: isImportant[vulnerability.Host],
 		}
 	})
 	if *f.JSON {
@@ -273,10 +273,10 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			if api.CodeOf(err) == api.CodeBadRequest {
 				return errors.New(err.Error()) // a Problem would be printed without the file's name
 			}
-			return command.Present(f, imported, err, func(d vulnmgmt.Imported) string {
+			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped,
-					tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Fixed)
+					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Information, imported.Stale, imported.Dropped,
+					tableLines(f.Env, imported.Table)+scanLosses(f.Env, imported.Losses, all), imported.New, imported.Fixed)
 			})
 		}))
 	}

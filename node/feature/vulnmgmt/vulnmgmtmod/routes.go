@@ -42,27 +42,27 @@ type ForgottenHost struct {
 
 // handleRisk registers a route, and converts errors from the document store and from cases into problems. By default,
 // reading needs the right to read alerts. Changes need the triage right.
-func handleRisk[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
+func handleRisk[I, O any](r *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
 	if o.Method != http.MethodGet {
 		o.Need = user.RightTriage
 	}
 	o.Need = cmp.Or(o.Need, user.RightAlerts)
-	api.HandleStored(s, "risk", o, func(ctx context.Context, in *I) (O, error) {
+	api.HandleStored(r, "risk", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, casesmod.CaseProblem(err)
 	})
 }
 
-func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	vulns := risk.Vulnerabilities
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteVulnerabilities,
 		ID:      "weaknesses",
 		Summary: "Vulnerabilities of this site and of those below, the most urgent first",
 	},
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return vulns.List(*in) })
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteVulnerability,
 		ID:      "weakness",
@@ -71,7 +71,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
 			return vulns.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:      "POST",
 		Path:        RouteVulnerabilities + "/import",
 		ID:          "import-weaknesses",
@@ -87,7 +87,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{
+	casesmod.HandleFile(r, engine, api.Operation{
 		Path:    RouteVulnerabilities + "/template",
 		ID:      "weakness-template",
 		Need:    user.RightAlerts,
@@ -104,7 +104,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteVulnerabilities + "/forget",
 		ID:      "forget-weaknesses",
@@ -114,7 +114,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, vulns.Forget(in.Body.Host)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteVulnerabilities + "/ticket",
 		ID:      "ticket-weaknesses",
@@ -131,7 +131,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		ID   string `path:"id" maxLength:"64"`
 		Body vulnmgmt.Verdict
 	}
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteVulnerability + "/decision",
 		ID:      "decide-weakness",
@@ -144,7 +144,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			}
 			return vulns.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteVulnerability + "/retest",
 		ID:      "retest-weakness",
@@ -156,7 +156,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{
+	casesmod.HandleFile(r, engine, api.Operation{
 		Path:    RouteVulnerabilities + "/table",
 		ID:      "export-weaknesses",
 		Need:    user.RightAlerts,
@@ -170,7 +170,7 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 			}
 			return t.Name + "." + in.Format, file.Bytes(), api.StoreProblem(err)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/packages",
 		ID:      "warning-packages",
@@ -181,12 +181,12 @@ func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort
 		})
 }
 
-func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	postures := risk.Posture
 	type scoped struct {
 		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/posture",
 		ID:      "posture",
@@ -196,7 +196,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		func(ctx context.Context, in *scoped) (posture.Overview, error) {
 			return postures.Overview(ctx, in.Scope)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/assets",
 		ID:      "risk-assets",
@@ -205,21 +205,21 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {
 			return postures.Assets(ctx, *in)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/threats",
 		ID:      "risk-threats",
 		Summary: "Threats that assets have suffered, and those that they have not yet",
 	},
 		func(ctx context.Context, in *scoped) (posture.Threats, error) { return postures.Threats(ctx, in.Scope) })
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/paths",
 		ID:      "attack-paths",
 		Summary: "Possible paths of attack to important assets",
 	},
 		func(ctx context.Context, in *scoped) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/exposure",
 		ID:      "exposure",
@@ -228,14 +228,14 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
 			return postures.Exposure(ctx, *in)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteRisk + "/entries",
 		ID:      "risks",
 		Summary: "The risks that assessors have entered",
 	},
 		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postures.Entries() })
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "POST",
 		Path:    RouteRisk + "/entries",
 		ID:      "save-risk",
@@ -244,7 +244,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
 			return postures.Save(ctx, in.Body)
 		})
-	handleRisk(s, api.Operation{
+	handleRisk(r, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteRisk + "/entries/{id}",
 		ID:      "remove-risk",
@@ -257,7 +257,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		posture.Filter
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{
+	casesmod.HandleFile(r, engine, api.Operation{
 		Path:    RouteRisk + "/report",
 		ID:      "risk-report",
 		Need:    user.RightAlerts,

@@ -117,13 +117,13 @@ func AdvanceTime(d time.Duration) {
 }
 
 // InstallCatalogs puts policies into force, named 0, 1 and so on.
-func InstallCatalogs(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
+func InstallCatalogs(t testing.TB, svc *vulnmgmt.Service, bodies ...string) {
 	t.Helper()
 	var docs []policy.Document
 	for i, body := range bodies {
 		docs = append(docs, policy.Document{Key: policy.Key{Name: fmt.Sprint(i)}, Body: []byte(body)})
 	}
-	install, refused := r.Build(docs)
+	install, refused := svc.Build(docs)
 	AssertPrints(t, "map[]", refused)
 	Must(install(t.Context()))
 }

@@ -233,27 +233,27 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 }
 
 // joinBands copies the bands of a line side by side. place is one line high and, for a cell, centred in its row.
-func (g grid) joinBands(c textLine, gap int) (text *image.Gray, place image.Rectangle) {
+func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.Rectangle) {
 	const blur = 2
 	width, height := -gap, 0
-	for _, b := range c.bands {
+	for _, b := range line.bands {
 		width = width + gap + b.Dx()
 		height = max(height, b.Dy())
 		place = place.Union(b)
 	}
-	if c.middle > 0 {
-		place.Min.Y = c.middle - gap*3/4
-		place.Max.Y = c.middle + gap*3/4 + 1
+	if line.middle > 0 {
+		place.Min.Y = line.middle - gap*3/4
+		place.Max.Y = line.middle + gap*3/4 + 1
 	}
 	text = newWhiteImage(width+2*blur, height+2*blur)
 	left := 0
-	for _, b := range c.bands {
+	for _, b := range line.bands {
 		padded := b.Inset(-blur)
 		shift := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min)
 		from := padded.Intersect(g.Rect)
 		for y := from.Min.Y; y < from.Max.Y; y++ {
 			for x := from.Min.X; x < from.Max.X; x++ {
-				if g.area[y*g.w+x] == c.area {
+				if g.area[y*g.w+x] == line.area {
 					text.Pix[text.PixOffset(x+shift.X, y+shift.Y)] = g.Pix[y*g.w+x]
 				}
 			}

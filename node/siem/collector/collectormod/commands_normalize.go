@@ -71,12 +71,12 @@ func normalizePacksCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"},
-				func(p normalize.About) []any {
-					markers := joinFirstFew(p.Markers, "  ")
-					if markers == "" && p.Guesses {
+				func(about normalize.About) []any {
+					markers := joinFirstFew(about.Markers, "  ")
+					if markers == "" && about.Guesses {
 						markers = e.T("(guesses)")
 					}
-					return []any{p.Name, joinFirstFew(p.Programs, ", "), markers}
+					return []any{about.Name, joinFirstFew(about.Programs, ", "), markers}
 				})
 		},
 	}
@@ -297,12 +297,12 @@ func (c *sampleCount) add(r *sample.Result) {
 	}
 }
 
-func (c *sampleCount) merge(o sampleCount) {
-	c.Lines += o.Lines
-	c.AllFieldsCorrect += o.AllFieldsCorrect
-	c.SeverityCorrect += o.SeverityCorrect
-	c.ExpectedFields += o.ExpectedFields
-	c.CorrectFields += o.CorrectFields
+func (c *sampleCount) merge(count sampleCount) {
+	c.Lines += count.Lines
+	c.AllFieldsCorrect += count.AllFieldsCorrect
+	c.SeverityCorrect += count.SeverityCorrect
+	c.ExpectedFields += count.ExpectedFields
+	c.CorrectFields += count.CorrectFields
 }
 
 // printSampleResult writes whether a sample line was parsed as expected, and lists the differences.

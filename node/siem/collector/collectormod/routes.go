@@ -48,7 +48,7 @@ const auditTextMax = 500
 
 // auditChange records a change of settings in the audit trail, with the request and any refusal, and returns the
 // change's error.
-func auditChange(ctx context.Context, s *api.Router, call, name string, request any, err error) error {
+func auditChange(ctx context.Context, r *api.Router, call, name string, request any, err error) error {
 	object, refused := name, ""
 	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {
 		object = strings.TrimSpace(name + " " + string(text))
@@ -57,12 +57,12 @@ func auditChange(ctx context.Context, s *api.Router, call, name string, request 
 		object = strings.ToValidUTF8(object[:auditTextMax], "") + "…"
 	}
 	if err != nil {
-		p := s.Problem(ctx, call, err)
+		p := r.Problem(ctx, call, err)
 		err = p
 		refused = string(p.Code)
 	}
-	if s.Core.Recorder != nil {
-		s.Core.Recorder.Called(ctx, call, object, refused)
+	if r.Core.Recorder != nil {
+		r.Core.Recorder.Called(ctx, call, object, refused)
 	}
 	return err
 }
@@ -71,9 +71,9 @@ type nameInput struct {
 	Name string `path:"name" maxLength:"256"`
 }
 
-func settingsRoutes(s *api.Router, settings settingsPort) {
+func settingsRoutes(r *api.Router, settings settingsPort) {
 	const tag = "settings"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteSettings,
 		ID:      "settings",
@@ -81,7 +81,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		Summary: "What this node collects, and where each setting comes from",
 	},
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteInterfaces,
 		ID:      "interfaces",
@@ -89,11 +89,11 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		Summary: "The network interfaces of this node's machine",
 	},
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(s, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource,
+	collectRoutes(r, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource,
 		settingsPort.RemoveSource)
-	collectRoutes(s, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput,
+	collectRoutes(r, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput,
 		settingsPort.RemoveInput)
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteSources + "/{name}/packets",
 		ID:      "last-packets",
@@ -104,7 +104,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteInputs + "/{name}/lines",
 		ID:      "last-lines",
@@ -114,7 +114,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "PUT",
 		Path:    RouteHomeNetworks,
 		ID:      "set-home-networks",
@@ -123,9 +123,9 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 	},
 		func(ctx context.Context, in *api.Body[HomeNetworksRequest]) (api.HomeNetworks, error) {
 			out, err := settings.SetHomeNetworks(ctx, in.Body.Networks)
-			return out, auditChange(ctx, s, "set-home-networks", "", in.Body, err)
+			return out, auditChange(ctx, r, "set-home-networks", "", in.Body, err)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "PUT",
 		Path:    RouteKeepEvidence,
 		ID:      "keep-evidence",
@@ -134,9 +134,9 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 	},
 		func(ctx context.Context, in *api.Body[KeepEvidenceRequest]) (api.EvidenceSetting, error) {
 			out, err := settings.KeepEvidence(ctx, in.Body.Keep)
-			return out, auditChange(ctx, s, "keep-evidence", "", in.Body, err)
+			return out, auditChange(ctx, r, "keep-evidence", "", in.Body, err)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteSetup,
 		ID:      "setup",
@@ -148,7 +148,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		Step string `path:"step" maxLength:"32"`
 		Body SkipRequest
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "PUT",
 		Path:    RouteSetup + "/{step}",
 		ID:      "skip-setup-step",
@@ -156,7 +156,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 		Summary: "Say that a step does not apply at this node",
 	},
 		func(ctx context.Context, in *skip) (api.Setup, error) {
-			if err := auditChange(ctx, s, "skip-setup-step", in.Step, in.Body,
+			if err := auditChange(ctx, r, "skip-setup-step", in.Step, in.Body,
 				settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
 				return api.Setup{}, err
 			}
@@ -166,7 +166,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 
 // collectRoutes registers the routes that add, change and remove either capture sources or log inputs.
 func collectRoutes(
-	s *api.Router,
+	router *api.Router,
 	settings settingsPort,
 	tag, path, idSuffix, noun string,
 	put func(settingsPort, context.Context, api.CollectChange) (api.Collected, error),
@@ -183,9 +183,9 @@ func collectRoutes(
 		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
 			audited = nil
 		}
-		return out, auditChange(ctx, s, call, name, audited, err)
+		return out, auditChange(ctx, router, call, name, audited, err)
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:      "POST",
 		Path:        path,
 		ID:          "add-" + idSuffix,
@@ -201,7 +201,7 @@ func collectRoutes(
 		Name string `path:"name" maxLength:"256"`
 		Body api.CollectRequest
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:      "PUT",
 		Path:        path + "/{name}",
 		ID:          "change-" + idSuffix,
@@ -212,7 +212,7 @@ func collectRoutes(
 		func(ctx context.Context, in *change) (api.Collected, error) {
 			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    path + "/{name}",
 		ID:      "remove-" + idSuffix,
@@ -220,6 +220,6 @@ func collectRoutes(
 		Summary: "Remove " + noun + "; what it has collected stays",
 	},
 		func(ctx context.Context, in *nameInput) (struct{}, error) {
-			return struct{}{}, auditChange(ctx, s, "remove-"+idSuffix, in.Name, nil, remove(settings, ctx, in.Name))
+			return struct{}{}, auditChange(ctx, router, "remove-"+idSuffix, in.Name, nil, remove(settings, ctx, in.Name))
 		})
 }

@@ -18,6 +18,6 @@ func BuiltinDetection(ctx context.Context, c *api.Client, id string) (api.Builti
 }
 
 // SwitchBuiltin turns built-in detections on or off, and returns their new state.
-func SwitchBuiltin(ctx context.Context, c *api.Client, r api.BuiltinSwitch) (api.Builtin, error) {
-	return api.Post[api.Builtin](ctx, c, RouteBuiltin, r)
+func SwitchBuiltin(ctx context.Context, c *api.Client, s api.BuiltinSwitch) (api.Builtin, error) {
+	return api.Post[api.Builtin](ctx, c, RouteBuiltin, s)
 }

@@ -189,8 +189,8 @@ func scenarioTryCommand() command.Command {
 				return nil
 			}
 			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"},
-				func(x behavior.Finding) []any {
-					return []any{command.FormatTime(x.Time), x.Scenario, x.Source, cmp.Or(x.Entity, x.Target), x.Why}
+				func(finding behavior.Finding) []any {
+					return []any{command.FormatTime(finding.Time), finding.Scenario, finding.Source, cmp.Or(finding.Entity, finding.Target), finding.Why}
 				})
 		},
 	}

@@ -14,9 +14,9 @@ const (
 	RouteBuiltinDetection = RouteBuiltin + "/{id}"
 )
 
-func builtinRoutes(s *api.Router, builtins *builtin.Service) {
+func builtinRoutes(r *api.Router, builtins *builtin.Service) {
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteBuiltin,
 		ID:      "builtin",
@@ -27,7 +27,7 @@ func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 	type detectionInput struct {
 		ID string `path:"id" maxLength:"200"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:         "GET",
 		Path:           RouteBuiltinDetection,
 		ID:             "builtin-detection",
@@ -37,7 +37,7 @@ func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 		func(_ context.Context, in *detectionInput) (api.BuiltinDetection, error) {
 			return builtins.Detection(in.ID)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteBuiltin,
 		ID:       "switch-builtin",
@@ -51,8 +51,8 @@ func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 }
 
 // EnforcementRoutes declares the route that shows the blocked addresses.
-func EnforcementRoutes(s *api.Router, enforcement func(context.Context) (api.Enforcement, error)) {
-	api.Handle(s, "node", api.Operation{
+func EnforcementRoutes(r *api.Router, enforcement func(context.Context) (api.Enforcement, error)) {
+	api.Handle(r, "node", api.Operation{
 		Method:  "GET",
 		Path:    api.RouteEnforcement,
 		ID:      "enforcement",

@@ -92,8 +92,8 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 	}
 	for _, digest := range []string{"md5", "sha1", "sha256"} {
 		s.digests[digest] = s.digests[digest] ||
-			slices.ContainsFunc(sources, func(x signature.Source) bool {
-				return strings.Contains(x.Text, "file"+digest+":")
+			slices.ContainsFunc(sources, func(source signature.Source) bool {
+				return strings.Contains(source.Text, "file"+digest+":")
 			})
 	}
 	set, refusals := signature.Compile(sources, opt)

@@ -48,13 +48,13 @@ func (p *AlertParams) filter(limit int) (api.AlertFilter, error) {
 }
 
 // AlertRoutes declares the routes that list and tail alerts.
-func AlertRoutes(s *api.Router, alerts AlertService) {
+func AlertRoutes(r *api.Router, alerts AlertService) {
 	const tag = "alerts"
 	type pageInput struct {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteAlerts,
 		ID:      "alerts",
@@ -71,7 +71,7 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteAlertIDs,
 		ID:      "alert-ids",
@@ -84,12 +84,12 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 		}
 		return alerts.AlertIDs(ctx, f)
 	})
-	tailRoute(s, alerts, tag)
+	tailRoute(r, alerts, tag)
 }
 
 // tailRoute registers the route that streams alerts as they are committed: one JSON value per line, or server-sent
 // events if the client asks for them.
-func tailRoute(s *api.Router, alerts AlertService, tag string) {
+func tailRoute(r *api.Router, alerts AlertService, tag string) {
 	type tailInput struct {
 		// After is the position after which to continue. "start" begins with the oldest alert, and "" with the next new
 		// one.
@@ -107,7 +107,7 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 		LongRunning: true,
 		Summary:     "Alerts as they are committed, until the caller hangs up",
 	}
-	huma.Register(s.Huma, op.Describe(tag), func(_ context.Context, in *tailInput) (*huma.StreamResponse, error) {
+	huma.Register(r.Huma, op.Describe(tag), func(_ context.Context, in *tailInput) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
 			if in.Last != "" {
@@ -118,9 +118,9 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 				out.send)
 			switch {
 			case err != nil && !out.started:
-				api.Refuse(w, s.Problem(ctx.Context(), op.ID, err))
+				api.Refuse(w, r.Problem(ctx.Context(), op.ID, err))
 			case err != nil && ctx.Context().Err() == nil:
-				s.Log.Debug("alert tail ended", "error", err)
+				r.Log.Debug("alert tail ended", "error", err)
 			}
 		}}, nil
 	})

@@ -19,13 +19,13 @@ type ResumeRequest struct {
 
 // LedgerRoutes declares the routes of balances, receipts, exports and the audit.
 func LedgerRoutes(
-	s *api.Router,
+	r *api.Router,
 	balance func(context.Context) (api.Balances, error),
 	svc LedgerService,
 	trail *Module,
 ) {
 	const tag = "books"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteBalance,
 		ID:      "balance",
@@ -34,7 +34,7 @@ func LedgerRoutes(
 	}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
 		return balance(ctx)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteReceipts,
 		ID:      "receipts",
@@ -43,7 +43,7 @@ func LedgerRoutes(
 	}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
 		return svc.Receipts(ctx)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:      "POST",
 		Path:        api.RouteExports,
 		ID:          "export-records",
@@ -51,12 +51,12 @@ func LedgerRoutes(
 		LongRunning: true,
 		Summary:     "Write records with their proofs into a file on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
-		if err := s.CheckPath(ctx, in.Body.To); err != nil {
+		if err := r.CheckPath(ctx, in.Body.To); err != nil {
 			return api.Export{}, err
 		}
 		return svc.Export(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "POST",
 		Path:    api.RouteResume,
 		ID:      "resume-lane",
@@ -65,7 +65,7 @@ func LedgerRoutes(
 	}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
 		return svc.Resume(ctx, in.Body)
 	})
-	auditRoutes(s, svc, trail)
+	auditRoutes(r, svc, trail)
 }
 
 // LedgerService provides the ledger's receipts, exports and audit trail.
@@ -90,9 +90,9 @@ type AuditExport struct {
 	Reason string    `json:"why"` // written into the audit
 }
 
-func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
+func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
 	const tag = "audit"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteAudit,
 		ID:      "audit",
@@ -102,7 +102,7 @@ func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
 	}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
 		return svc.Audit(ctx, *in)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteAuditSummary,
 		ID:      "audit-summary",
@@ -111,7 +111,7 @@ func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
 	}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
 		return trail.AuditSummary(ctx, *in)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteAuditProof,
 		ID:      "verify-audit",
@@ -128,11 +128,11 @@ func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
 		LongRunning: true,
 		Summary:     "Lines as a file, for who says why",
 	}
-	huma.Register(s.Huma, o.Describe(tag),
+	huma.Register(r.Huma, o.Describe(tag),
 		func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
 			write, err := trail.ExportAudit(ctx, in.Body)
 			if err != nil {
-				return nil, s.Problem(ctx, o.ID, err)
+				return nil, r.Problem(ctx, o.ID, err)
 			}
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)

@@ -22,11 +22,11 @@ type replayWatcher interface {
 
 // awaitReplay waits for a replay to end. It shows the counts and, while alerts are not being committed, the node's
 // failing health checks.
-func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string) (ended api.Replay, err error) {
+func awaitReplay(ctx context.Context, e command.Env, watcher replayWatcher, id string) (ended api.Replay, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		ended, err = c.Replay(ctx, id, true)
+		ended, err = watcher.Replay(ctx, id, true)
 	}()
 	progress := e.Progress()
 	tick := time.NewTicker(replayPollInterval)
@@ -40,7 +40,7 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 			return ended, err
 		case <-tick.C:
 		}
-		r, pollErr := c.Replay(ctx, id, false)
+		r, pollErr := watcher.Replay(ctx, id, false)
 		if pollErr != nil { // the blocking call above reports the error
 			continue
 		}
@@ -53,7 +53,7 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 		if stalled%stalledPolls != 0 {
 			continue
 		}
-		health, _ := c.Health(ctx) // on error, no reason is shown
+		health, _ := watcher.Health(ctx) // on error, no reason is shown
 		for _, check := range health.Checks {
 			if check.Status == "failing" && !reported[check.Name] {
 				reported[check.Name] = true

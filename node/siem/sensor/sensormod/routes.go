@@ -34,7 +34,7 @@ type EvidenceRequest struct {
 }
 
 // EvidenceRoutes declares the route that serves stored packets and files.
-func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
+func EvidenceRoutes(r *api.Router, evidence EvidenceService) {
 	o := api.Operation{
 		Method:           "POST",
 		Path:             api.RouteEvidence,
@@ -45,13 +45,13 @@ func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
 		LongRunning:      true,
 		Summary:          "The packets behind an alert, as pcapng, or a file that was kept",
 	}
-	huma.Register(s.Huma, o.Describe("evidence"),
+	huma.Register(r.Huma, o.Describe("evidence"),
 		func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)
 				content, err := evidence.Open(ctx.Context(), in.Body)
 				if err != nil {
-					api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
+					api.Refuse(w, r.Problem(ctx.Context(), o.ID, err))
 					return
 				}
 				defer func() { _ = content.Close() }()
@@ -65,13 +65,13 @@ func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
 
 // ReplayRoutes declares the routes that replay captures.
 func ReplayRoutes(
-	s *api.Router,
+	router *api.Router,
 	replayUploaded func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
 	replays ReplayService,
 ) {
 	const tag = "replays"
-	uploadRoutes(s, replayUploaded)
-	api.Handle(s, tag, api.Operation{
+	uploadRoutes(router, replayUploaded)
+	api.Handle(router, tag, api.Operation{
 		Method:      "POST",
 		Path:        api.RouteReplays,
 		ID:          "start-replay",
@@ -81,7 +81,7 @@ func ReplayRoutes(
 		Summary:     "Run a capture file through the node's detection",
 	}, func(ctx context.Context, in *api.Body[api.ReplayRequest]) (api.Replay, error) {
 		r := in.Body
-		if err := s.CheckPath(ctx, r.Path); err != nil {
+		if err := router.CheckPath(ctx, r.Path); err != nil {
 			return api.Replay{}, err
 		}
 		if r.Speed < 0 || math.IsNaN(r.Speed) || math.IsInf(r.Speed, 0) || r.Repeat < 0 {
@@ -93,7 +93,7 @@ func ReplayRoutes(
 		}
 		return replays.Wait(ctx, job.ID)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteReplays,
 		ID:      "replays",
@@ -106,7 +106,7 @@ func ReplayRoutes(
 		ID   string `path:"id"`
 		Wait bool   `query:"wait" doc:"answer when the job has ended"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:      "GET",
 		Path:        api.RouteReplay,
 		ID:          "replay",
@@ -122,7 +122,7 @@ func ReplayRoutes(
 	type job struct {
 		ID string `path:"id"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(router, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    api.RouteReplay,
 		ID:      "cancel-replay",
@@ -133,8 +133,8 @@ func ReplayRoutes(
 	})
 }
 
-func upwardRoutes(s *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
-	api.Handle(s, "node", api.Operation{
+func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
+	api.Handle(r, "node", api.Operation{
 		Method:  "PUT",
 		Path:    api.RouteUpward,
 		ID:      "set-upward",

@@ -51,7 +51,7 @@ func uploadTooLarge() *api.Problem {
 		"a capture may have at most %d MiB", api.UploadBytesMax>>20)
 }
 
-func uploadRoutes(s *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error)) {
+func uploadRoutes(r *api.Router, replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error)) {
 	o := api.Operation{
 		Method:      "POST",
 		Path:        api.RouteReplayUpload,
@@ -69,14 +69,14 @@ func uploadRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 			"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
 		},
 	}
-	huma.Register(s.Huma, described, func(ctx context.Context, in *upload) (*api.Response[api.Replay], error) {
-		job, p := replayUpload(ctx, s, replay, o.ID, in)
-		if s.Core.Recorder != nil {
+	huma.Register(r.Huma, described, func(ctx context.Context, in *upload) (*api.Response[api.Replay], error) {
+		job, p := replayUpload(ctx, r, replay, o.ID, in)
+		if r.Core.Recorder != nil {
 			refused := ""
 			if p != nil {
 				refused = string(p.Code)
 			}
-			s.Core.Recorder.Called(context.WithoutCancel(ctx), o.ID, "capture "+in.Name, refused)
+			r.Core.Recorder.Called(context.WithoutCancel(ctx), o.ID, "capture "+in.Name, refused)
 		}
 		if p != nil {
 			return nil, p
@@ -87,7 +87,7 @@ func uploadRoutes(s *api.Router, replay func(ctx context.Context, name string, c
 
 func replayUpload(
 	ctx context.Context,
-	s *api.Router,
+	r *api.Router,
 	replay func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
 	call string,
 	in *upload,
@@ -97,7 +97,7 @@ func replayUpload(
 	}
 	job, err := replay(ctx, in.Name, in)
 	if err != nil {
-		return job, s.Problem(ctx, call, err)
+		return job, r.Problem(ctx, call, err)
 	}
 	return job, nil
 }

@@ -197,23 +197,23 @@ const blockTimeout = 50 * time.Millisecond
 
 // openInterface returns a function that opens the rings of an interface. Their number is the source's own setting, or
 // else limits.workers, or else one per CPU.
-func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]source.Source, error) {
-	return func(c sensor.Source, notice func(error)) ([]source.Source, error) {
-		if err := source.CheckInterface(c.Interface); err != nil {
+func openInterface(workers int) func(s sensor.Source, notice func(error)) ([]source.Source, error) {
+	return func(s sensor.Source, notice func(error)) ([]source.Source, error) {
+		if err := source.CheckInterface(s.Interface); err != nil {
 			return nil, err
 		}
-		rings := c.Workers
+		rings := s.Workers
 		if rings == 0 {
 			rings = workers
 		}
 		if rings == 0 {
 			rings = runtime.NumCPU()
 		}
-		return source.Live(c.Interface, rings, source.LiveOptions{
-			SnapLen:      c.SnapLen,
-			RingBytes:    int(c.RingBytes),
-			NoPromisc:    !c.Promiscuous,
-			Filter:       c.Filter,
+		return source.Live(s.Interface, rings, source.LiveOptions{
+			SnapLen:      s.SnapLen,
+			RingBytes:    int(s.RingBytes),
+			NoPromisc:    !s.Promiscuous,
+			Filter:       s.Filter,
 			Notice:       notice,
 			BlockTimeout: blockTimeout,
 		}), nil
@@ -221,15 +221,15 @@ func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]sou
 }
 
 // openFile opens a capture file. With rebase, the packets' timestamps are shifted to the present.
-func openFile(c sensor.Source, rebase bool) (source.Source, error) {
-	if err := source.CheckPcapFile(c.Path); err != nil {
+func openFile(s sensor.Source, rebase bool) (source.Source, error) {
+	if err := source.CheckPcapFile(s.Path); err != nil {
 		return nil, err
 	}
-	opts := source.FileOptions{Speed: c.Speed, Repeat: max(c.Repeat, 1) - 1, Filter: c.Filter}
+	opts := source.FileOptions{Speed: s.Speed, Repeat: max(s.Repeat, 1) - 1, Filter: s.Filter}
 	if rebase {
 		opts.Rebase = time.Now
 	}
-	return source.PcapFile(c.Path, opts), nil
+	return source.PcapFile(s.Path, opts), nil
 }
 
 // raiseOverloadAlert raises an alert because an overloaded node inspects less, which may be an attacker's goal.

@@ -7,8 +7,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-func backupRoutes(s *api.Router, backups *Module) {
-	api.Handle(s, "node", api.Operation{
+func backupRoutes(r *api.Router, backups *Module) {
+	api.Handle(r, "node", api.Operation{
 		Method:      "POST",
 		Path:        api.RouteBackups,
 		ID:          "backup",
@@ -17,7 +17,7 @@ func backupRoutes(s *api.Router, backups *Module) {
 		LongRunning: true,
 		Summary:     "Copy the site to a directory on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.BackupRequest]) (api.Backup, error) {
-		if err := s.CheckPath(ctx, in.Body.To); err != nil && in.Body.To != "" {
+		if err := r.CheckPath(ctx, in.Body.To); err != nil && in.Body.To != "" {
 			return api.Backup{}, err
 		}
 		return backups.Backup(ctx, in.Body)

@@ -199,11 +199,11 @@ func (l *listBuilder) handleTitle(place, s string) {
 	}
 }
 
-func (l *listBuilder) add(place string, e parsedLine, remark string) {
-	if e.port {
+func (l *listBuilder) add(place string, line parsedLine, remark string) {
+	if line.port {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
-	lineRemark := e.remark()
+	lineRemark := line.remark()
 	if strings.Count(lineRemark, ".") > 2 && valueLike.MatchString(lineRemark) {
 		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
@@ -211,7 +211,7 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 	if remark != "" {
 		remark = " # " + remark
 	}
-	for _, p := range e.prefixes {
+	for _, p := range line.prefixes {
 		text := entryText(p)
 		switch err := policy.Blockable(text, nil); {
 		case err != nil:
@@ -243,13 +243,13 @@ type pairDetector struct {
 	lastSecond   netip.Prefix
 }
 
-func (p *pairDetector) add(number int, line string, e parsedLine) {
-	if e.count != 2 {
+func (p *pairDetector) add(number int, line string, l parsedLine) {
+	if l.count != 2 {
 		p.otherLines++
 		return
 	}
-	a := e.prefixes[0]
-	b := e.prefixes[len(e.prefixes)-1]
+	a := l.prefixes[0]
+	b := l.prefixes[len(l.prefixes)-1]
 	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond || a.Addr().IsPrivate() != b.Addr().IsPrivate()
 	p.firstLine = cmp.Or(p.firstLine, number)
 	p.pairLines = p.pairLines + 1

@@ -335,13 +335,13 @@ func addressesIn(text string) (list []netip.Addr) {
 }
 
 // checkNoVictim refuses a row that would block a victim.
-func checkNoVictim(row table.Row, field string, e parsedLine, victims []netip.Addr) error {
+func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip.Addr) error {
 	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")),
-		retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
+		retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && line.count > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
-			entryText(e.prefixes[0]), word)
+			entryText(line.prefixes[0]), word)
 	}
-	for _, p := range e.prefixes {
+	for _, p := range line.prefixes {
 		if i, _ := slices.BinarySearchFunc(victims, p.Addr(),
 			netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
 			return fmt.Errorf(

@@ -115,8 +115,8 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	t.Cut = t.Cut || !complete
 	for _, a := range hits {
 		h := api.TrialHit{Packet: a.Packet, Src: a.Src.String(), Dest: a.Dst.String()}
-		i := slices.IndexFunc(t.Hits, func(o api.TrialHit) bool {
-			return o.Packet == h.Packet && o.Src == h.Src && o.Dest == h.Dest
+		i := slices.IndexFunc(t.Hits, func(hit api.TrialHit) bool {
+			return hit.Packet == h.Packet && hit.Src == h.Src && hit.Dest == h.Dest
 		})
 		if i < 0 {
 			for _, s := range a.Steps {
@@ -134,14 +134,14 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 
 // missReason explains why a rule did not match. It returns the last step of the first attempt that has any, or else the
 // first reason why the rule did not apply.
-func missReason(x *signature.Explanation) string {
-	for _, a := range x.Attempts {
+func missReason(explanation *signature.Explanation) string {
+	for _, a := range explanation.Attempts {
 		if n := len(a.Steps); n > 0 {
 			return fmt.Sprintf("packet %d: %s: %s", a.Packet, a.Steps[n-1].What, a.Steps[n-1].Detail)
 		}
 	}
-	if len(x.Misfits) > 0 {
-		return x.Misfits[0].Reason
+	if len(explanation.Misfits) > 0 {
+		return explanation.Misfits[0].Reason
 	}
 	return ""
 }

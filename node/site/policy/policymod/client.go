@@ -42,8 +42,8 @@ func CheckPolicy(ctx context.Context, c *api.Client, r api.PolicyCheckRequest) (
 }
 
 // ActOnPolicy performs an action on a policy. verb is pause, resume, withdraw, hold or release.
-func ActOnPolicy(ctx context.Context, c *api.Client, verb, kind, name string, r api.PolicyAct) (api.Policy, error) {
-	return api.Post[api.Policy](ctx, c, api.Fill(api.RoutePolicy, kind, name)+"/"+verb, r)
+func ActOnPolicy(ctx context.Context, c *api.Client, verb, kind, name string, act api.PolicyAct) (api.Policy, error) {
+	return api.Post[api.Policy](ctx, c, api.Fill(api.RoutePolicy, kind, name)+"/"+verb, act)
 }
 
 // PolicyDrift compares the policies that nodes are running with those that were issued.

@@ -10,11 +10,11 @@ import (
 )
 
 // PolicyRoutes declares the routes that issue, list and roll out policies.
-func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, rollouts *rollout.Service) {
-	rolloutRoutes(s, editor, rollouts)
-	overrideRoutes(s, editor)
+func PolicyRoutes(r *api.Router, editor *edit.Editor, policies PolicyService, rollouts *rollout.Service) {
+	rolloutRoutes(r, editor, rollouts)
+	overrideRoutes(r, editor)
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     api.RoutePolicies,
 		ID:       "issue-policy",
@@ -25,7 +25,7 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 	}, func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.Policy, error) {
 		return policies.Issue(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RoutePolicies,
 		ID:      "policies",
@@ -39,7 +39,7 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 		Name   string `path:"name"`
 		Issuer string `query:"issuer" doc:"site that issued it; needed where several did"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RoutePolicy,
 		ID:      "policy",
@@ -48,7 +48,7 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 	}, func(ctx context.Context, in *policyParams) (api.Policy, error) {
 		return policies.Policy(ctx, in.Issuer, in.Kind, in.Name)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RoutePolicyStatus,
 		ID:      "policy-status",
@@ -72,7 +72,7 @@ const RouteOverrides = api.Prefix + "/rule-overrides"
 
 // preview builds the policy body of a request, and compares it with the version that it would replace. Files that
 // cannot be converted are not an error here. Instead, the result describes their columns.
-func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
+func preview(ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
 	unpacked, err := editor.Unpack(ctx, r)
 	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: unpacked.Refusal}
 	if err == nil && unpacked.Refusal == "" {
@@ -84,9 +84,9 @@ func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.Pol
 	return out, err
 }
 
-func overrideRoutes(s *api.Router, editor *edit.Editor) {
+func overrideRoutes(r *api.Router, editor *edit.Editor) {
 	const tag = "policies"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteOverrides,
 		ID:      "rule-overrides",
@@ -94,7 +94,7 @@ func overrideRoutes(s *api.Router, editor *edit.Editor) {
 		Summary: "The overrides in force at this site, in the order in which they apply",
 	},
 		func(ctx context.Context, _ *api.NoInput) ([]api.RuleOverride, error) { return editor.Overrides(ctx) })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteOverrides,
 		ID:       "change-rule-overrides",

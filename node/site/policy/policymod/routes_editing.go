@@ -19,7 +19,7 @@ const (
 	RouteRuleTrial      = RouteRules + "/trial"
 )
 
-func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
+func editingRoutes(r *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 	const tag = "policies"
 	type changesParams struct {
 		Kind   string `path:"kind"`
@@ -28,7 +28,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		From   uint64 `query:"from" doc:"absent: the last version before that differs"`
 		To     uint64 `query:"to" doc:"absent: the newest"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RoutePolicyChanges,
 		ID:      "policy-changes",
@@ -38,7 +38,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		func(ctx context.Context, in *changesParams) (api.PolicyChanges, error) {
 			return editor.Changes(ctx, in.Issuer, in.Kind, in.Name, in.From, in.To)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RoutePolicyPreview,
 		ID:       "preview-policy",
@@ -48,7 +48,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		Summary:  "What issuing would change",
 	},
 		func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.PolicyChanges, error) {
-			out, err := preview(ctx, s, editor, &in.Body)
+			out, err := preview(ctx, r, editor, &in.Body)
 			if err == nil && out.Refusal == "" {
 				out.Refusal, err = editor.Refusal(ctx, in.Body)
 			}
@@ -59,7 +59,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		Name string `path:"name"`
 		Body api.RollbackRequest
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RoutePolicyRollback,
 		ID:       "rollback-policy",
@@ -70,7 +70,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		func(ctx context.Context, in *rollbackInput) (api.Policy, error) {
 			return editor.Rollback(ctx, in.Kind, in.Name, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteRules,
 		ID:      "rules",
@@ -78,7 +78,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		Summary: "Find rules in the rule sets",
 	},
 		func(ctx context.Context, in *api.RuleFilter) (api.RuleList, error) { return editor.Rules(ctx, *in) })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteRules,
 		ID:       "put-rule",
@@ -89,7 +89,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		func(ctx context.Context, in *api.Body[api.RuleEdit]) (api.Policy, error) {
 			return editor.PutRule(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteRuleCheck,
 		ID:       "check-rule",
@@ -100,7 +100,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		func(_ context.Context, in *api.Body[api.RuleDraft]) ([]api.RuleMistake, error) {
 			return trials.Check(in.Body.Text), nil
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteRuleTrial,
 		ID:       "try-rule",

@@ -17,7 +17,7 @@ const (
 	RoutePolicyLabels = api.Prefix + "/policy-labels"
 )
 
-func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service) {
+func rolloutRoutes(r *api.Router, editor *edit.Editor, rollouts *rollout.Service) {
 	const tag = "policies"
 	type actionInput struct {
 		Kind string `path:"kind"`
@@ -41,7 +41,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		o.Path = api.RoutePolicy + "/" + verb
 		o.ID = verb + "-policy"
 		o.Need = user.RightIssue
-		api.Handle(s, tag, o, func(ctx context.Context, in *actionInput) (api.Policy, error) {
+		api.Handle(r, tag, o, func(ctx context.Context, in *actionInput) (api.Policy, error) {
 			return rollouts.Act(ctx, verb, in.Kind, in.Name, in.Body)
 		})
 	}
@@ -49,7 +49,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Kind string `path:"kind"`
 		Name string `path:"name"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RoutePolicy + "/gate",
 		ID:      "policy-gate",
@@ -59,7 +59,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		func(ctx context.Context, in *policyParams) ([]api.GateReading, error) {
 			return rollouts.Gate(ctx, in.Kind, in.Name)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RoutePolicyCheck,
 		ID:       "check-policy",
@@ -70,7 +70,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Summary:  "What each site would do with a draft",
 	},
 		func(ctx context.Context, in *api.Body[api.PolicyCheckRequest]) (api.PolicyCheck, error) {
-			changes, err := preview(ctx, s, editor, &in.Body.PolicyRequest)
+			changes, err := preview(ctx, r, editor, &in.Body.PolicyRequest)
 			if err != nil {
 				return api.PolicyCheck{}, err
 			}
@@ -87,7 +87,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			out.Table = changes.Table
 			return out, err
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RoutePolicyDrift,
 		ID:      "policy-drift",
@@ -95,7 +95,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Summary: "Ask every node what it runs, and compare",
 	},
 		func(ctx context.Context, _ *api.NoInput) (api.PolicyDrift, error) { return rollouts.Drift(ctx) })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "POST",
 		Path:    RoutePolicyRepair,
 		ID:      "repair-policies",
@@ -106,7 +106,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		func(ctx context.Context, in *api.Body[api.PolicyRepair]) (struct{}, error) {
 			return struct{}{}, rollouts.Repair(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RoutePolicyLabels,
 		ID:      "policy-labels",
@@ -114,7 +114,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Summary: "The labels that this site has given",
 	},
 		func(context.Context, *api.NoInput) ([]api.PolicyLabel, error) { return rollouts.Labels() })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RoutePolicyLabels,
 		ID:       "label-sites",

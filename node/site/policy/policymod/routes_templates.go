@@ -18,7 +18,7 @@ import (
 // RoutePolicyTemplate is the route that returns a template spreadsheet for a kind of policy.
 const RoutePolicyTemplate = api.Prefix + "/policy-templates/{kind}"
 
-func templateRoutes(s *api.Router, formats map[string]listfile.Format) {
+func templateRoutes(r *api.Router, formats map[string]listfile.Format) {
 	type templateParams struct {
 		Kind     string `path:"kind" enum:"blocklist,calendar,websites"`
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
@@ -31,7 +31,7 @@ func templateRoutes(s *api.Router, formats map[string]listfile.Format) {
 		Need:    user.RightPolicies,
 		Summary: "A table with the headings of a kind of policy, and one example row",
 	}
-	huma.Register(s.Huma, o.Describe("policies"),
+	huma.Register(r.Huma, o.Describe("policies"),
 		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
 			format := formats[in.Kind]
 			fields := slices.DeleteFunc(slices.Clone(format.Fields), func(f table.Field) bool {

@@ -133,35 +133,35 @@ func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 
 // buildTerms converts the requested terms, which say where and when a policy applies and which other policies it needs,
 // to their signed form.
-func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
-	t := &wire.Terms{Labels: r.Labels, Mandatory: r.Binding == "mandatory", Default: r.Binding == "default"}
-	for _, name := range r.Tiers {
+func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
+	t := &wire.Terms{Labels: terms.Labels, Mandatory: terms.Binding == "mandatory", Default: terms.Binding == "default"}
+	for _, name := range terms.Tiers {
 		if !slices.Contains(tiers(), name) {
 			return nil, badRequestf("tier %q: want %s", name, strings.Join(tiers(), ", "))
 		}
 		t.Tiers = append(t.Tiers, uint32(slices.Index(tiers(), name)+1))
 	}
-	for _, label := range r.Labels {
+	for _, label := range terms.Labels {
 		if labels[label] == nil {
 			return nil, api.Problemf(api.CodeBadRequest, "see: fengsui policy label", "no site has the label %q", label)
 		}
 		t.Sites = distinct(append(t.Sites, labels[label]...))
 	}
 	now := time.Now()
-	if horizon := now.AddDate(maxYearsAhead, 0, 0); r.From.After(horizon) || r.Until.After(horizon) {
+	if horizon := now.AddDate(maxYearsAhead, 0, 0); terms.From.After(horizon) || terms.Until.After(horizon) {
 		return nil, badRequestf("its validity is more than %d years ahead", maxYearsAhead)
 	}
-	if r.From.After(now) {
-		now = r.From
-		t.NotBefore = r.From.UnixNano()
+	if terms.From.After(now) {
+		now = terms.From
+		t.NotBefore = terms.From.UnixNano()
 	}
-	if !r.Until.IsZero() {
-		t.NotAfter = r.Until.UnixNano()
-		if !r.Until.After(now) {
-			return nil, badRequestf("it would expire at %s, before it is in force", beijing.Stamp(r.Until))
+	if !terms.Until.IsZero() {
+		t.NotAfter = terms.Until.UnixNano()
+		if !terms.Until.After(now) {
+			return nil, badRequestf("it would expire at %s, before it is in force", beijing.Stamp(terms.Until))
 		}
 	}
-	for _, need := range r.Needs {
+	for _, need := range terms.Needs {
 		kind, name, _ := strings.Cut(need, "/")
 		if err := svc.Editable(kind, name); err != nil {
 			return nil, badRequestf("it needs %q, which is no KIND/NAME of a policy", need)
@@ -194,7 +194,7 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 		other := issue.KeyOf(doc.GetHeader())
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
 		if t.Withdrawn &&
-			slices.ContainsFunc(needs[other], func(n *wire.DocumentVersion) bool { return issue.KeyOf(n) == key }) {
+			slices.ContainsFunc(needs[other], func(version *wire.DocumentVersion) bool { return issue.KeyOf(version) == key }) {
 			return api.Problemf(api.CodeConflict,
 				"withdraw the dependent policy first, or reissue it without the dependency",
 				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)

@@ -76,8 +76,8 @@ func findDrift(
 	name := issue.KeyOf(history.Newest()).String()
 	newest := st.Policy.Version
 	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
-	reported := firstMatch(st.Nodes, func(n api.PolicyState) bool {
-		return n.Site == site && n.Node == node.Node && n.Version == newest
+	reported := firstMatch(st.Nodes, func(policy api.PolicyState) bool {
+		return policy.Site == site && policy.Node == node.Node && policy.Version == newest
 	})
 	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
 	runsText := "runs no version"

@@ -179,15 +179,15 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 }
 
 // Act performs an action on a policy. verb is pause, resume, withdraw, hold or release.
-func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.PolicyAct) (none api.Policy, err error) {
+func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.PolicyAct) (none api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
-		return svc.setHold(ctx, verb == "hold", kind, name, r)
+		return svc.setHold(ctx, verb == "hold", kind, name, act)
 	}
 	// After a restore, only the sites below may have the policy. It can still be withdrawn.
-	if verb == "withdraw" && r.Version == 0 && svc.Editable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
+	if verb == "withdraw" && act.Version == 0 && svc.Editable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}
-	history, err := svc.OwnPolicy(kind, name, r.Version)
+	history, err := svc.OwnPolicy(kind, name, act.Version)
 	if err != nil {
 		return none, err
 	}
@@ -244,12 +244,12 @@ func (svc *Service) Restore(
 }
 
 func (svc *Service) setHold(
-	ctx context.Context, on bool, kind, name string, r api.PolicyAct,
+	ctx context.Context, on bool, kind, name string, act api.PolicyAct,
 ) (none api.Policy, err error) {
 	if err := svc.Editable(kind, name); err != nil {
 		return none, err
 	}
-	history, err := svc.find(r.Issuer, kind, name)
+	history, err := svc.find(act.Issuer, kind, name)
 	if err != nil {
 		return none, err
 	}
@@ -257,11 +257,11 @@ func (svc *Service) setHold(
 	out := PolicyOf(history.Newest())
 	var hold *issue.Hold
 	if on {
-		if strings.TrimSpace(r.Why) == "" {
+		if strings.TrimSpace(act.Why) == "" {
 			return none, badRequestf("a hold needs its reason: the issuer reads it")
 		}
-		hold = (&issue.Hold{Version: r.Version, Why: r.Why})
-		if r.Version == 0 {
+		hold = (&issue.Hold{Version: act.Version, Why: act.Why})
+		if act.Version == 0 {
 			hold.Version = svc.Reconciler.InForce(key)
 		}
 		out.Hold = &api.PolicyAct{Version: hold.Version, Why: hold.Why}

@@ -15,9 +15,9 @@ const (
 	RouteBundles = api.Prefix + "/upgrade/bundles"
 )
 
-func upgradeRoutes(s *api.Router, upgrades *rollingupgrade.Service) {
+func upgradeRoutes(r *api.Router, upgrades *rollingupgrade.Service) {
 	const tag = "node"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteUpgrade,
 		ID:      "upgrade-status",
@@ -26,7 +26,7 @@ func upgradeRoutes(s *api.Router, upgrades *rollingupgrade.Service) {
 	}, func(ctx context.Context, _ *api.NoInput) (rollingupgrade.Status, error) {
 		return upgrades.Status(ctx)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteBundles,
 		ID:      "send-bundle",
@@ -36,7 +36,7 @@ func upgradeRoutes(s *api.Router, upgrades *rollingupgrade.Service) {
 	}, func(_ context.Context, in *api.Body[rollingupgrade.Piece]) (rollingupgrade.Received, error) {
 		return upgradeAnswer(upgrades.Receive(in.Body))
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteUpgrade,
 		ID:      "upgrade",
@@ -45,7 +45,7 @@ func upgradeRoutes(s *api.Router, upgrades *rollingupgrade.Service) {
 	}, func(ctx context.Context, in *api.Body[rollingupgrade.Request]) (rollingupgrade.Status, error) {
 		return upgradeAnswer(upgrades.Order(ctx, in.Body))
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteUpgrade,
 		ID:      "cancel-upgrade",

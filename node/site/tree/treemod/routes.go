@@ -23,8 +23,8 @@ type SiteService interface {
 }
 
 // TopologyRoutes declares the route that shows the tree.
-func TopologyRoutes(s *api.Router, topologyOf func(context.Context) (api.TopologySite, error)) {
-	api.Handle(s, "node", api.Operation{
+func TopologyRoutes(r *api.Router, topologyOf func(context.Context) (api.TopologySite, error)) {
+	api.Handle(r, "node", api.Operation{
 		Method:  "GET",
 		Path:    api.RouteTopology,
 		ID:      "topology",
@@ -36,9 +36,9 @@ func TopologyRoutes(s *api.Router, topologyOf func(context.Context) (api.Topolog
 }
 
 // SiteRoutes declares the routes that invite, admit and remove sites and nodes.
-func SiteRoutes(s *api.Router, sites SiteService) {
+func SiteRoutes(r *api.Router, sites SiteService) {
 	const tag = "sites"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "POST",
 		Path:    api.RouteInvites,
 		ID:      "invite",
@@ -54,7 +54,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 		}
 		return sites.Invite(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteInvites,
 		ID:      "invites",
@@ -63,7 +63,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 	}, func(ctx context.Context, _ *api.NoInput) ([]api.Invite, error) {
 		return sites.Invites(ctx)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteSites,
 		ID:      "sites",
@@ -85,11 +85,11 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 		if d.state == "revoked" {
 			o.Approval = user.ApproveSites
 		}
-		api.Handle(s, tag, o, func(ctx context.Context, in *decision) (api.Site, error) {
+		api.Handle(r, tag, o, func(ctx context.Context, in *decision) (api.Site, error) {
 			return sites.Decide(ctx, in.Site, d.state, in.Body.Reason)
 		})
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     api.RouteRoots,
 		ID:       "renew-root",
@@ -103,7 +103,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 		Node   string `path:"node"`
 		Reason string `query:"reason"`
 	}
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "DELETE",
 		Path:     api.RouteNode,
 		ID:       "remove-node",
@@ -122,29 +122,29 @@ const (
 	RouteTreeOrders       = api.RouteTopology + "/orders"
 )
 
-func treeRoutes(s *api.Router, tree tree.Steering) {
+func treeRoutes(r *api.Router, tree tree.Steering) {
 	const tag = "sites"
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteTopologyDocument,
 		ID:      "chart",
 		Need:    user.RightLook,
 		Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
 	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
 		Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",
 	}, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Document, error) {
 		return tree.Steer(ctx, in.Body)
 	})
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteSignedTopology,
 		ID:      "export-chart",
 		Need:    user.RightSites,
 		Summary: "The signed chart, for a site that no line reaches",
 	}, func(context.Context, *api.NoInput) (api.SignedTopology, error) { return tree.Export() })
-	api.Handle(s, tag, api.Operation{
+	api.Handle(r, tag, api.Operation{
 		Method:   "POST",
 		Path:     RouteSignedTopology,
 		ID:       "import-chart",

@@ -108,8 +108,8 @@ func (e *envelope) verify(
 		return nil, fmt.Errorf("it was changed after site %.12q exported it", site)
 	}
 	// an attacker could append any certificate, so check each root
-	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool {
-		_, err := identity.NewPinned(r).Verify(chain, at)
+	return slices.DeleteFunc(roots, func(fingerprint gmcrypto.Fingerprint) bool {
+		_, err := identity.NewPinned(fingerprint).Verify(chain, at)
 		return err != nil && !errors.Is(err, identity.ErrExpired)
 	}), nil
 }

@@ -65,7 +65,7 @@ func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 }
 
 // Seal signs an export with the site's key.
-func (m *Module) Seal(x *cases.Export) ([]byte, error) { return casefile.Seal(x, m.Signer()) }
+func (m *Module) Seal(export *cases.Export) ([]byte, error) { return casefile.Seal(export, m.Signer()) }
 
 // Study returns an outline of the plan, compared with a draft or another version as q requests.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {

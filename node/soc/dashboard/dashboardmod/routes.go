@@ -12,7 +12,7 @@ import (
 // RouteSituation counts alerts.
 const RouteSituation = api.Prefix + "/situation"
 
-func situationRoutes(s *api.Router, overview *dashboard.Service) {
+func situationRoutes(r *api.Router, overview *dashboard.Service) {
 	type scope struct {
 		Origins []string `query:"origins" maxItems:"1000" doc:"codes of sites; left out: all"`
 	}
@@ -23,7 +23,7 @@ func situationRoutes(s *api.Router, overview *dashboard.Service) {
 		Need:    user.RightLook,
 		Summary: "Alerts by hour, day, level and site",
 	}
-	api.Handle(s, "alerts", o, func(ctx context.Context, in *scope) (api.Situation, error) {
+	api.Handle(r, "alerts", o, func(ctx context.Context, in *scope) (api.Situation, error) {
 		wanted := map[string]bool{}
 		for _, code := range in.Origins {
 			wanted[code] = true

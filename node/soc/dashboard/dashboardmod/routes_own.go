@@ -42,8 +42,8 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 	return m.unitAlerts.Page(ctx, unitalerts.Query{Owners: owners, Search: in.Search, After: in.After, Limit: in.Limit})
 }
 
-func (m *Module) ownAlertRoutes(s *api.Router) {
-	api.Handle(s, "me", api.Operation{
+func (m *Module) ownAlertRoutes(r *api.Router) {
+	api.Handle(r, "me", api.Operation{
 		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", OwnAccount: true, Need: user.RightOwn,
 		Summary: "One page of the alerts about the networks and assets of one's unit",
 	}, m.ownAlerts)
@@ -53,7 +53,7 @@ func (m *Module) ownAlertRoutes(s *api.Router) {
 // policy. It is empty unless the session was started from a link and the account has the right to view.
 func glimpse(
 	ctx context.Context,
-	s *api.Router,
+	r *api.Router,
 	alerts recordsmod.AlertService,
 	balance func(context.Context) (api.Balances, error),
 	policies policymod.PolicyService,
@@ -103,19 +103,19 @@ func glimpse(
 }
 
 func ownRoutes(
-	s *api.Router,
+	r *api.Router,
 	alerts recordsmod.AlertService,
 	balance func(context.Context) (api.Balances, error),
 	policies policymod.PolicyService,
 	topologyOf func(context.Context) (api.TopologySite, error),
 ) {
-	api.Handle(s, "me", api.Operation{
+	api.Handle(r, "me", api.Operation{
 		Method:     "GET",
 		Path:       api.RouteGlimpse,
 		ID:         "glimpse",
 		OwnAccount: true,
 		Summary:    "The tree at work, for who came by a link and will have the right to look",
 	}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
-		return glimpse(ctx, s, alerts, balance, policies, topologyOf, in)
+		return glimpse(ctx, r, alerts, balance, policies, topologyOf, in)
 	})
 }

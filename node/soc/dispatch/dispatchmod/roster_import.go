@@ -45,9 +45,9 @@ func rosterJSON(content []byte) (*duty.Roster, error) {
 	return r, command.DecodeJSON(content, r)
 }
 
-func rosterRoutes(s *api.Router, disp *dispatch.Service) {
+func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(router, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteRosterImport,
 		ID:      "import-roster",
@@ -87,7 +87,7 @@ func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 	described.Responses = map[string]*huma.Response{
 		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
 	}
-	huma.Register(s.Huma, described, func(ctx context.Context, in *templateParams) (*file, error) {
+	huma.Register(router.Huma, described, func(ctx context.Context, in *templateParams) (*file, error) {
 		var out bytes.Buffer
 		rows := duty.Template(in.Language != "en")
 		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{
@@ -95,7 +95,7 @@ func rosterRoutes(s *api.Router, disp *dispatch.Service) {
 			Columns: rows[0],
 			Rows:    rows[1:],
 		}); err != nil {
-			return nil, s.Problem(ctx, template.ID, err)
+			return nil, router.Problem(ctx, template.ID, err)
 		}
 		return &file{
 			spreadsheet.MediaType(in.Format),

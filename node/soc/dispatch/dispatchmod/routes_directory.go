@@ -52,13 +52,13 @@ type TableExport struct {
 
 // HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
 func HandleWithService[I, O any](
-	s *api.Router,
+	r *api.Router,
 	disp *dispatch.Service,
 	tag string,
 	o api.Operation,
 	f func(context.Context, *dispatch.Service, *I) (O, error),
 ) {
-	api.Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
+	api.Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, disp, in)
 		return out, api.StoreProblem(err)
 	})
@@ -66,23 +66,23 @@ func HandleWithService[I, O any](
 
 // HandleNoContent is like HandleWithService, for a route without a response body.
 func HandleNoContent[I any](
-	s *api.Router,
+	r *api.Router,
 	disp *dispatch.Service,
 	tag string,
 	o api.Operation,
 	f func(context.Context, *dispatch.Service, *I) error,
 ) {
-	HandleWithService(s, disp, tag, o, func(ctx context.Context, o *dispatch.Service, in *I) (struct{}, error) {
-		return struct{}{}, f(ctx, o, in)
+	HandleWithService(r, disp, tag, o, func(ctx context.Context, svc *dispatch.Service, in *I) (struct{}, error) {
+		return struct{}{}, f(ctx, svc, in)
 	})
 }
 
-func directoryRoutes(s *api.Router, disp *dispatch.Service) {
+func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "directory"
 	type siteParams struct {
 		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 	}
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteDirectory,
 		ID:      "directory",
@@ -92,7 +92,7 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		func(_ context.Context, svc *dispatch.Service, in *siteParams) (dispatch.Contacts, error) {
 			return svc.Contacts(identity.Site(in.Site))
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAssets,
 		ID:      "assets",
@@ -102,7 +102,7 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		func(_ context.Context, svc *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
 			return svc.Directory.Search(*in, time.Now())
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:     "GET",
 		Path:       RouteAssets + "/mine",
 		ID:         "own-assets",
@@ -115,19 +115,19 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		})
 	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
 	// accounts.
-	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(svc *dispatch.Service) *directory.Units {
+	entryRoutes(r, disp, tag, "unit", user.RightUsers, func(svc *dispatch.Service) *directory.Units {
 		return svc.Directory.Units
 	})
-	entryRoutes(s, disp, tag, "person", user.RightUsers, func(svc *dispatch.Service) *directory.Persons {
+	entryRoutes(r, disp, tag, "person", user.RightUsers, func(svc *dispatch.Service) *directory.Persons {
 		return svc.Directory.Persons
 	})
-	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(svc *dispatch.Service) *directory.Assets {
+	entryRoutes(r, disp, tag, "asset", user.RightTriage, func(svc *dispatch.Service) *directory.Assets {
 		return svc.Directory.Assets
 	})
 }
 
 func entryRoutes[E any, P directory.Pointer[E]](
-	s *api.Router,
+	r *api.Router,
 	disp *dispatch.Service,
 	tag, noun string,
 	need user.Right,
@@ -135,7 +135,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 ) {
 	plural := noun + "s"
 	path := RouteDirectory + "/" + plural
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    path,
 		ID:      "save-" + noun,
@@ -145,7 +145,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
 			return list(svc).Save(ctx, in.Body)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    path + "/{id}",
 		ID:      "remove-" + noun,
@@ -155,7 +155,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
 			return list(svc).Remove(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    path + "/import",
 		ID:      "import-" + plural,
@@ -173,7 +173,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 				Typed:      t.Typed,
 			}, t.Trial)
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    path + "/import/undo",
 		ID:      "undo-import-" + plural,
@@ -194,7 +194,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Need:    user.RightLook,
 		Summary: "A table of " + plural + " to fill in",
 	}
-	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
+	huma.Register(r.Huma, template.Describe(tag), func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
 		return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
 	})
 	export := api.Operation{
@@ -206,11 +206,11 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		ReadOnly: true,
 		Summary:  "All " + plural + " as a table",
 	}
-	huma.Register(s.Huma, export.Describe(tag),
+	huma.Register(r.Huma, export.Describe(tag),
 		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
 			rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
 			if err != nil {
-				return nil, s.Problem(ctx, export.ID, err)
+				return nil, r.Problem(ctx, export.ID, err)
 			}
 			return tableResponse(plural, in.Body.Format, rows), nil
 		})

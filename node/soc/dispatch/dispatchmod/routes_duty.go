@@ -59,12 +59,12 @@ func callerName(ctx context.Context) string {
 	return "(operator)"
 }
 
-func dutyRoutes(s *api.Router, disp *dispatch.Service) {
+func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
 	type week struct {
 		Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
 	}
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteDuty,
 		ID:      "duty",
@@ -78,7 +78,7 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 			}
 			return overview, err
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "PUT",
 		Path:    RouteRoster,
 		ID:      "set-roster",
@@ -88,7 +88,7 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Roster]) error {
 			return svc.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteSwaps,
 		ID:      "swap-duty",
@@ -98,7 +98,7 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Swap]) error {
 			return svc.Duty.Swap(ctx, in.Body)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteDutyNotes,
 		ID:      "write-duty-note",
@@ -108,7 +108,7 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[DutyLine]) error {
 			return svc.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteDutyNoteDone,
 		ID:      "finish-duty-note",
@@ -120,9 +120,9 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 		})
 }
 
-func notifyRoutes(s *api.Router, disp *dispatch.Service) {
+func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "notification"
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteChannels,
 		ID:      "channels",
@@ -132,7 +132,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
 			return svc.Notifier.Channels()
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteChannels,
 		ID:      "save-channel",
@@ -141,13 +141,13 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
 			if in.Body.Kind == gateway.File {
-				if err := s.CheckPath(ctx, in.Body.Address); err != nil {
+				if err := r.CheckPath(ctx, in.Body.Address); err != nil {
 					return err
 				}
 			}
 			return svc.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "DELETE",
 		Path:    RouteChannel,
 		ID:      "remove-channel",
@@ -157,7 +157,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
 			return svc.Notifier.RemoveChannel(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteNotifyRules,
 		ID:      "notify-rules",
@@ -167,7 +167,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
 			return svc.Notifier.Rules()
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "PUT",
 		Path:    RouteNotifyRules,
 		ID:      "set-notify-rules",
@@ -177,7 +177,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return svc.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteNotifyTests,
 		ID:      "test-call",
@@ -188,7 +188,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
 			return svc.Test(ctx, callerName(ctx), in.Body)
 		})
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteNotices,
 		ID:      "notices",
@@ -198,7 +198,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
 			return svc.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteNoticeConfirm,
 		ID:      "end-call",
@@ -211,7 +211,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		})
 
 	me := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
-	HandleWithService(s, disp, tag, api.Operation{
+	HandleWithService(r, disp, tag, api.Operation{
 		Method:         "GET",
 		Path:           RouteInbox,
 		ID:             "inbox",
@@ -222,7 +222,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
 			return svc.Notifier.Inbox(me(ctx).Name)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:         "POST",
 		Path:           RouteInbox + "/read",
 		ID:             "read-inbox",
@@ -233,7 +233,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[InboxSeen]) error {
 			return svc.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
 		})
-	HandleNoContent(s, disp, tag, api.Operation{
+	HandleNoContent(r, disp, tag, api.Operation{
 		Method:         "POST",
 		Path:           RouteInbox + "/{id}/confirm",
 		ID:             "confirm-notice",

@@ -87,7 +87,7 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 		if j == 0 && slices.ContainsFunc(positionsOf(c, e.What), func(p chainPosition) bool { return p.step > step }) {
 			return true
 		}
-		if slices.ContainsFunc(c.Then, func(t plan.Sign) bool { return t.Event.EN == e.What }) {
+		if slices.ContainsFunc(c.Then, func(sign plan.Sign) bool { return sign.Event.EN == e.What }) {
 			return false
 		}
 	}

@@ -38,19 +38,19 @@ func newRefusal(reason Reason, clause, needs string) *Refusal {
 
 // Refuse checks whether an event is allowed in a case, given the events known when it is entered, and returns nil if
 // so. The first event of a case is never refused, because its preconditions were met elsewhere.
-func Refuse(p *plan.Plan, calendar *plan.Calendar, k Case, e Event) *Refusal {
-	if len(k.Events) == 0 {
+func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
+	if len(c.Events) == 0 {
 		return nil
 	}
-	k.Events = append(slices.Clone(k.Events), e)
-	for i := range k.Events[:len(k.Events)-1] { // evaluate e as the last event, regardless of its time
-		if k.Events[i].At.After(e.At) {
-			k.Events[len(k.Events)-1].At = k.Events[i].At
+	c.Events = append(slices.Clone(c.Events), e)
+	for i := range c.Events[:len(c.Events)-1] { // evaluate e as the last event, regardless of its time
+		if c.Events[i].At.After(e.At) {
+			c.Events[len(c.Events)-1].At = c.Events[i].At
 		}
 	}
 	// Events with the same time are sorted by origin, and this origin sorts last.
-	k.Events[len(k.Events)-1].Origin = "\xff"
-	ev := newEvaluator(p, calendar, k)
+	c.Events[len(c.Events)-1].Origin = "\xff"
+	ev := newEvaluator(p, calendar, c)
 	i := ev.last()
 	var roleRefusal, orderRefusal *Refusal
 	if isWarning(e.What) || e.What == warningProposed {
@@ -123,8 +123,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		case c.Extend == nil:
 			// A deadline counts as fixed only if another rule for the same obligation allows extensions.
 			if fixed == nil &&
-				slices.ContainsFunc(ev.Clocks, func(o plan.Clock) bool {
-					return o.Extend != nil && o.What.EN == c.What.EN
+				slices.ContainsFunc(ev.Clocks, func(clock plan.Clock) bool {
+					return clock.Extend != nil && clock.What.EN == c.What.EN
 				}) {
 				fixed = c
 			}

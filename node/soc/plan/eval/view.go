@@ -63,9 +63,9 @@ type Chain struct {
 }
 
 // Derive computes the state of a case at the time now. The result depends only on the arguments.
-func Derive(p *plan.Plan, calendar *plan.Calendar, k Case, now time.Time) *View {
-	k.Events = slices.DeleteFunc(slices.Clone(k.Events), func(e Event) bool { return e.At.After(now) })
-	ev := newEvaluator(p, calendar, k)
+func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View {
+	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e Event) bool { return e.At.After(now) })
+	ev := newEvaluator(p, calendar, c)
 	v := &View{Level: ev.level(ev.last()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
 	if row := ev.advisedRow(p.Levels.Tables, ev.last()); row != nil {
 		v.Because = row.Clause

@@ -79,23 +79,23 @@ func (c *comparison) checkLevel(want *Level) {
 func (c *comparison) checkClocks(e *Expect) {
 	all := slices.Concat(c.view.Clocks, c.view.Registers)
 	for _, want := range e.Clocks {
-		if !slices.ContainsFunc(all, func(k eval.Clock) bool { return c.matchesClock(want, k, k.To) }) {
+		if !slices.ContainsFunc(all, func(clock eval.Clock) bool { return c.matchesClock(want, clock, clock.To) }) {
 			c.addDiff("no clock is %s%s", want, c.describeSimilar(want, all))
 		}
 	}
 	for _, unwanted := range e.Absent {
-		if slices.ContainsFunc(all, func(k eval.Clock) bool { return c.matchesClock(unwanted, k, k.To) }) {
+		if slices.ContainsFunc(all, func(clock eval.Clock) bool { return c.matchesClock(unwanted, clock, clock.To) }) {
 			c.addDiff("there is a clock %s", unwanted)
 		}
 	}
-	late := func(k eval.Clock) bool { return k.Late(c.result.Now) }
+	late := func(clock eval.Clock) bool { return clock.Late(c.result.Now) }
 	for _, want := range e.Missing {
-		if !slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.matchesClock(want, k, k.Open) }) {
+		if !slices.ContainsFunc(all, func(clock eval.Clock) bool { return late(clock) && c.matchesClock(want, clock, clock.Open) }) {
 			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, all))
 		}
 	}
 	for _, unwanted := range e.NotMissing {
-		if slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.matchesClock(unwanted, k, k.Open) }) {
+		if slices.ContainsFunc(all, func(clock eval.Clock) bool { return late(clock) && c.matchesClock(unwanted, clock, clock.Open) }) {
 			c.addDiff("missed: %s", unwanted)
 		}
 	}
@@ -137,10 +137,10 @@ func sameTime(want string, have plan.Due) bool {
 }
 
 // describeSimilar lists the plan's clocks of the same kind, for a failure message.
-func (c *comparison) describeSimilar(w Clock, all []eval.Clock) string {
+func (c *comparison) describeSimilar(clock Clock, all []eval.Clock) string {
 	var near []string
 	for _, k := range all {
-		if emptyOrEqual(w.What, k.What) && (w.From == "" || w.From == k.From) {
+		if emptyOrEqual(clock.What, k.What) && (clock.From == "" || clock.From == k.From) {
 			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To),
 				k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
 		}
@@ -249,9 +249,9 @@ func (c *comparison) checkChain(want []Sign) {
 func (c *comparison) checkEscalations(want []Escalation) {
 	have := slices.Clone(c.view.Escalations)
 	for _, w := range want {
-		i := slices.IndexFunc(have, func(t eval.Escalation) bool {
-			return sameTime(w.At, plan.Due{At: t.At}) && sameSet(w.To, t.To) &&
-				(w.Because == "" || w.Because == t.Because)
+		i := slices.IndexFunc(have, func(escalation eval.Escalation) bool {
+			return sameTime(w.At, plan.Due{At: escalation.At}) && sameSet(w.To, escalation.To) &&
+				(w.Because == "" || w.Because == escalation.Because)
 		})
 		if i < 0 {
 			c.addDiff("nobody is told at %s: %s", w.At, w.Because)

@@ -138,13 +138,13 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 			row.Note = join("；", "; ", row.Note, join("：", ": ", row.Name, answer))
 		}
 		fact := factChoice(p, c.Key)
-		if !slices.ContainsFunc(o.Facts, func(x Choice) bool { return x.Name == fact.Name }) {
+		if !slices.ContainsFunc(o.Facts, func(choice Choice) bool { return choice.Name == fact.Name }) {
 			o.Facts = append(o.Facts, fact)
 		}
 		row.Name, answer = fact.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
 		if len(c.In) > 0 {
 			answer = join("或",
-				" or ", slices.DeleteFunc(slices.Clone(fact.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
+				" or ", slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })...)
 		}
 	}
 	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})

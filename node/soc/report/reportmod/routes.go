@@ -49,12 +49,12 @@ func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Sch
 // handleReport registers a route whose handler needs to know if the caller has the leader role, which may issue
 // reports.
 func handleReport[I, O any](
-	s *api.Router,
+	r *api.Router,
 	engine casesmod.CasesPort,
 	o api.Operation,
 	f func(context.Context, report.Caller, *I) (O, error),
 ) {
-	casesmod.HandleCase(s, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
+	casesmod.HandleCase(r, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		session := api.CallerOf(ctx).Session
 		out, err := f(ctx, report.Caller{
 			Caller: who,
@@ -87,7 +87,7 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 	}
 }
 
-func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
+func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
 		trend struct {
 			// The trend covers twelve months, up to the month in which Period ends.
@@ -103,7 +103,7 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 		}
 	)
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteTrend,
 		ID:      "statistics-trend",
@@ -116,7 +116,7 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 			}
 			return reports.Trend(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteIndicators,
 		ID:      "indicators-sheet",
@@ -125,7 +125,7 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 		forStaff(func(ctx context.Context, in *sheet) (report.Indicators, error) {
 			return reports.Indicators(ctx, in.Period)
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "POST",
 		Path:    RouteIndicators,
 		ID:      "record-indicators",
@@ -136,7 +136,7 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 				return reports.Assess(ctx, who, in.Period)
 			})(ctx, who, &in.Body)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{
+	casesmod.HandleFile(r, engine, api.Operation{
 		Path:    RouteFiledPlan,
 		ID:      "filed-plan",
 		Summary: "The text of a plan that a site has filed",
@@ -147,7 +147,7 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 		})
 }
 
-func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
+func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	svc := reports
 	type (
 		period struct {
@@ -174,7 +174,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			Format string `query:"format" enum:"pdf,docx,xlsx" default:"pdf"`
 		}
 	)
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteStatistics,
 		ID:      "statistics",
@@ -187,7 +187,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			}
 			return svc.Statistics(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteOverview,
 		ID:      "statistics-overview",
@@ -200,7 +200,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			}
 			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteStatisticCases,
 		ID:      "statistic-cases",
@@ -209,14 +209,14 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) {
 			return svc.CasesFor(ctx, *in)
 		}))
-	casesmod.HandleCase(s, engine, api.Operation{
+	casesmod.HandleCase(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteReportCheck,
 		ID:      "check-report",
 		Summary: "Ask the questions behind a report's numbers again",
 	},
 		forStaff(func(ctx context.Context, in *idInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
-	handleReport(s, engine, api.Operation{
+	handleReport(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteReports,
 		ID:      "reports",
@@ -225,7 +225,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		func(_ context.Context, who report.Caller, in *listInput) ([]report.Entry, error) {
 			return svc.List(who, in.Below)
 		})
-	handleReport(s, engine, api.Operation{
+	handleReport(r, engine, api.Operation{
 		Method:  "POST",
 		Path:    RouteReports,
 		ID:      "begin-report",
@@ -234,7 +234,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		func(ctx context.Context, who report.Caller, in *api.Body[NewReport]) (report.View, error) {
 			return svc.Begin(ctx, who, in.Body.Period)
 		})
-	handleReport(s, engine, api.Operation{
+	handleReport(r, engine, api.Operation{
 		Method:  "GET",
 		Path:    RouteReport,
 		ID:      "report",
@@ -243,7 +243,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		func(_ context.Context, who report.Caller, in *idInput) (report.View, error) {
 			return svc.View(who, in.ID)
 		})
-	handleReport(s, engine, api.Operation{
+	handleReport(r, engine, api.Operation{
 		Method:  "PUT",
 		Path:    RouteReportSection,
 		ID:      "write-report",
@@ -252,7 +252,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		func(ctx context.Context, who report.Caller, in *edit) (report.View, error) {
 			return svc.Write(ctx, who, in.ID, in.Section, in.Body)
 		})
-	handleReport(s, engine, api.Operation{
+	handleReport(r, engine, api.Operation{
 		Method:  "POST",
 		Path:    RouteReportActions,
 		ID:      "act-on-report",
@@ -261,7 +261,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		func(ctx context.Context, who report.Caller, in *action) (report.View, error) {
 			return svc.Act(ctx, who, in.ID, in.Body)
 		})
-	casesmod.HandleFile(s, engine, api.Operation{
+	casesmod.HandleFile(r, engine, api.Operation{
 		Path:    RouteReportPrint,
 		ID:      "print-report",
 		Summary: "A report as an official document, or its tables",

@@ -159,18 +159,18 @@ func (f *follower) emitNext() error {
 
 // find returns the next record header. In an unfinished segment it checks only the current offset, because the record
 // may not be written yet.
-func (f *follower) find(r segmentFile, finished bool) (h header, at int64, err error) {
+func (f *follower) find(file segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
-		return r.find(f.offset)
+		return file.find(f.offset)
 	}
 	var b [headerBytes]byte
-	if f.offset+headerBytes > r.size {
+	if f.offset+headerBytes > file.size {
 		return h, f.offset, io.EOF
 	}
-	if _, err := r.ReadAt(b[:], f.offset); err != nil {
+	if _, err := file.ReadAt(b[:], f.offset); err != nil {
 		return h, f.offset, err
 	}
-	if h, ok := parseHeader(b[:], r.segment, f.offset); ok {
+	if h, ok := parseHeader(b[:], file.segment, f.offset); ok {
 		return h, f.offset, nil
 	}
 	return h, f.offset, io.EOF

@@ -54,8 +54,8 @@ func (t Totals) Sum() (n uint64) {
 // Of counts the events of a class.
 func (t Totals) Of(c event.Class) uint64 { return t[c] }
 
-func (t Totals) plus(o Totals) Totals {
-	for i, v := range o {
+func (t Totals) plus(totals Totals) Totals {
+	for i, v := range totals {
 		t[i] += v
 	}
 	return t
@@ -210,15 +210,15 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 }
 
 // load reads the packed batch of the record at offset.
-func (c *batchCodec) load(r segmentFile, offset int64, h *header) error {
-	if offset+headerBytes+int64(h.size) > r.size {
+func (c *batchCodec) load(file segmentFile, offset int64, h *header) error {
+	if offset+headerBytes+int64(h.size) > file.size {
 		return errDamaged
 	}
 	if cap(c.packed) < int(h.size) {
 		c.packed = make([]byte, h.size)
 	}
 	c.packed = c.packed[:h.size]
-	if _, err := r.ReadAt(c.packed, offset+headerBytes); err != nil {
+	if _, err := file.ReadAt(c.packed, offset+headerBytes); err != nil {
 		return err
 	}
 	if castagnoli(c.packed) != h.checksum {
@@ -228,8 +228,8 @@ func (c *batchCodec) load(r segmentFile, offset int64, h *header) error {
 }
 
 // unpack reads the events of the record at offset into b, which is empty.
-func (c *batchCodec) unpack(r segmentFile, offset int64, h *header, b *event.Batch) error {
-	if err := c.load(r, offset, h); err != nil {
+func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.Batch) error {
+	if err := c.load(file, offset, h); err != nil {
 		return err
 	}
 	packed := c.packed

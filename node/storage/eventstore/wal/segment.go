@@ -125,15 +125,15 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 }
 
 // recover scans the newest segment and returns the end of its last complete record.
-func (j *Journal) recover(r segmentFile) (end int64, err error) {
+func (j *Journal) recover(file segmentFile) (end int64, err error) {
 	var codec batchCodec
 	for at := int64(0); ; {
 		var h header
-		h, at, err = r.find(at)
+		h, at, err = file.find(at)
 		if err != nil {
 			break
 		}
-		if err = codec.load(r, at, &h); errors.Is(err, errDamaged) {
+		if err = codec.load(file, at, &h); errors.Is(err, errDamaged) {
 			at++
 			continue
 		}

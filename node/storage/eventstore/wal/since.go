@@ -41,10 +41,10 @@ func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 }
 
 // emitRange emits the events of the segment's intact batches that overlap the sequence numbers [first, end).
-func (f *follower) emitRange(r segmentFile, first, end uint64, emit func(*event.Event)) error {
+func (f *follower) emitRange(file segmentFile, first, end uint64, emit func(*event.Event)) error {
 	var e event.Event
 	for offset := int64(0); ; {
-		h, at, err := r.find(offset)
+		h, at, err := file.find(offset)
 		if err != nil || h.first >= end {
 			return err
 		}
@@ -53,7 +53,7 @@ func (f *follower) emitRange(r segmentFile, first, end uint64, emit func(*event.
 			continue
 		}
 		f.batch.Reset()
-		if err := f.codec.unpack(r, at, &h, &f.batch); errors.Is(err, errDamaged) {
+		if err := f.codec.unpack(file, at, &h, &f.batch); errors.Is(err, errDamaged) {
 			continue
 		} else if err != nil {
 			return err
