@@ -120,9 +120,9 @@ func isTruncatedUTF8(b []byte) bool {
 	return false
 }
 
-// withRepeats undoes an agent's conversion of a line, so that it can be decoded again: it returns the original
+// undoAgentDecoding undoes an agent's conversion of a line, so that it can be decoded again: it returns the original
 // bytes if the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
-func (r *Reader) withRepeats(text []byte) []byte {
+func (r *Reader) undoAgentDecoding(text []byte) []byte {
 	guessed := r.envelope.Text(event.LogCharset)
 	encodedRaw := r.envelope.Text(event.Raw)
 	r.converted = guessed != "" || encodedRaw != ""

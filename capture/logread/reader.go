@@ -111,7 +111,7 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		normalizeOrigin(&r.envelope)
 	}
 	r.rawLine = append(r.rawLine[:0], line...) // e is about to be emptied
-	return r.unwrap(r.decode(r.withRepeats(r.rawLine)), e)
+	return r.unwrap(r.decode(r.undoAgentDecoding(r.rawLine)), e)
 }
 
 // Forward fills e for a line that another node will parse. It sets the text, and the time from the header, which older

@@ -89,9 +89,6 @@ func userRoutes(r *Router) {
 		a, err := users.Update(ctx, in.Number, c)
 		return userOf(&a), accountProblem(err)
 	})
-	type pathNumber struct {
-		Number uint32 `path:"number"`
-	}
 	Handle(r, tag, Operation{
 		Method:           "POST",
 		Path:             RouteUserReset,
@@ -100,7 +97,7 @@ func userRoutes(r *Router) {
 		RequesterRepeats: true,
 		Need:             user.RightUsers,
 		Summary:          "Give a new first password and take the second factors away",
-	}, func(ctx context.Context, in *pathNumber) (FirstPassword, error) {
+	}, func(ctx context.Context, in *userNumberInput) (FirstPassword, error) {
 		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return FirstPassword{}, err
 		}
@@ -123,7 +120,7 @@ func userRoutes(r *Router) {
 		Audited:          true,
 		Need:             user.RightUsers,
 		Summary:          "Make a link that opens a new account once, at this node",
-	}, func(ctx context.Context, in *pathNumber) (LoginLink, error) {
+	}, func(ctx context.Context, in *userNumberInput) (LoginLink, error) {
 		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return LoginLink{}, err
 		}
@@ -146,7 +143,7 @@ func userSessionRoutes(r *Router) {
 		ID:      "unlock-user",
 		Need:    user.RightUsers,
 		Summary: "Open an account that was locked by failures, or because it was not used",
-	}, func(ctx context.Context, in *which) (struct{}, error) {
+	}, func(ctx context.Context, in *userNumberInput) (struct{}, error) {
 		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
@@ -158,7 +155,7 @@ func userSessionRoutes(r *Router) {
 		ID:      "user-sessions",
 		Need:    user.RightPeople,
 		Summary: "Where somebody is logged in",
-	}, func(_ context.Context, in *which) ([]Session, error) {
+	}, func(_ context.Context, in *userNumberInput) ([]Session, error) {
 		list, err := users.Sessions(in.Number)
 		return sessionsOf(list, ""), accountProblem(err)
 	})
@@ -168,7 +165,7 @@ func userSessionRoutes(r *Router) {
 		ID:      "end-user-sessions",
 		Need:    user.RightUsers,
 		Summary: "Log somebody out everywhere",
-	}, func(ctx context.Context, in *which) (struct{}, error) {
+	}, func(ctx context.Context, in *userNumberInput) (struct{}, error) {
 		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
@@ -370,4 +367,9 @@ func checkCanManageAccount(ctx context.Context, users *user.Service, number uint
 		return accountProblem(err)
 	}
 	return checkCanAssignRoles(CallerOf(ctx), append(a.Roles, roles...))
+}
+
+// userNumberInput is the input of a route that concerns one account.
+type userNumberInput struct {
+	Number uint32 `path:"number"`
 }

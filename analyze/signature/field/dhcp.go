@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"fengsui/capture/flow"
-	d "fengsui/capture/proto/dhcp"
+	dhcpproto "fengsui/capture/proto/dhcp"
 )
 
 // dhcpTime defines a numeric keyword for a four-byte DHCP option. It has a single value, so only index 0 exists.
@@ -12,10 +12,10 @@ func dhcpTime(name string, code uint8) Number {
 	return Number{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(d.Done),
+		Need:  After(dhcpproto.Done),
 		Max:   math.MaxUint64,
 		Get: func(v *View, i int) (uint64, bool) {
-			t, ok := v.Tx.(*d.Transaction)
+			t, ok := v.Tx.(*dhcpproto.Transaction)
 			if !ok || i > 0 {
 				return 0, false
 			}
@@ -29,10 +29,10 @@ func dhcp() Protocol {
 	return Protocol{
 		App: flow.AppDHCP,
 		Numbers: []Number{
-			dhcpTime("dhcp.leasetime", d.OptLeaseTime),
-			dhcpTime("dhcp.renewal_time", d.OptRenewal),
-			dhcpTime("dhcp.rebinding_time", d.OptRebinding),
+			dhcpTime("dhcp.leasetime", dhcpproto.OptLeaseTime),
+			dhcpTime("dhcp.renewal_time", dhcpproto.OptRenewal),
+			dhcpTime("dhcp.rebinding_time", dhcpproto.OptRebinding),
 		},
-		Events: d.Anomalies,
+		Events: dhcpproto.Anomalies,
 	}
 }

@@ -8,22 +8,22 @@ import (
 	"strings"
 
 	"fengsui/capture/flow"
-	n "fengsui/capture/proto/enip"
+	enipproto "fengsui/capture/proto/enip"
 )
 
 // enipPDU returns the EtherNet/IP message sent by the view's side, or nil.
-func enipPDU(v *View) *n.PDU {
-	if t, ok := v.Tx.(*n.Transaction); ok {
+func enipPDU(v *View) *enipproto.PDU {
+	if t, ok := v.Tx.(*enipproto.Transaction); ok {
 		return t.PDUs[v.Dir]
 	}
 	return nil
 }
 
-func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *n.PDU) (uint64, bool)) Number {
+func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
 	return Number{
 		Names: strings.Fields(names),
 		Dirs:  Both,
-		Need:  After(n.Done),
+		Need:  After(enipproto.Done),
 		Max:   limit,
 		Words: words,
 		Get: func(v *View, i int) (uint64, bool) {
@@ -37,8 +37,8 @@ func enipNumber(names string, limit uint64, words map[string]uint64, get func(p 
 }
 
 // enipIdentity defines a number taken from the identity in a message.
-func enipIdentity(name string, limit uint64, get func(identity *n.Identity) uint64) Number {
-	return enipNumber(name, limit, nil, func(p *n.PDU) (uint64, bool) {
+func enipIdentity(name string, limit uint64, get func(identity *enipproto.Identity) uint64) Number {
+	return enipNumber(name, limit, nil, func(p *enipproto.PDU) (uint64, bool) {
 		if p.Identity == nil {
 			return 0, false
 		}
@@ -47,11 +47,11 @@ func enipIdentity(name string, limit uint64, get func(identity *n.Identity) uint
 }
 
 // enipCIP defines a number that occurs several times in CIP messages.
-func enipCIP(name string, limit uint64, get func(m *n.CIP) []uint32) Number {
+func enipCIP(name string, limit uint64, get func(m *enipproto.CIP) []uint32) Number {
 	return Number{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(n.Done),
+		Need:  After(enipproto.Done),
 		Max:   limit,
 		Get: func(v *View, i int) (uint64, bool) {
 			p := enipPDU(v)
@@ -71,11 +71,11 @@ func enipCIP(name string, limit uint64, get func(m *n.CIP) []uint32) Number {
 }
 
 // enipBytes defines a buffer for an optional text of a message.
-func enipBytes(name string, get func(p *n.PDU) []byte) Buffer {
+func enipBytes(name string, get func(p *enipproto.PDU) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(n.Done),
+		Need:  After(enipproto.Done),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			p := enipPDU(v)
 			if p == nil || i > 0 {
@@ -125,59 +125,59 @@ func parseCIPService(value string) (func(v *View) bool, error) {
 func enip() Protocol {
 	commands := map[string]uint64{}
 	statuses := map[string]uint64{}
-	for k, w := range n.CommandNames {
+	for k, w := range enipproto.CommandNames {
 		commands[w] = uint64(k)
 	}
-	for k, w := range n.StatusNames {
+	for k, w := range enipproto.StatusNames {
 		statuses[w] = uint64(k)
 	}
 	return Protocol{
 		App: flow.AppENIP,
 		Buffers: []Buffer{
-			enipBytes("enip.product_name", func(p *n.PDU) []byte {
+			enipBytes("enip.product_name", func(p *enipproto.PDU) []byte {
 				if p.Identity == nil {
 					return nil
 				}
 				return p.Identity.Name
 			}),
-			enipBytes("enip.service_name", func(p *n.PDU) []byte { return p.ServiceName }),
+			enipBytes("enip.service_name", func(p *enipproto.PDU) []byte { return p.ServiceName }),
 		},
 		Numbers: []Number{
-			enipNumber("enip_command enip.command", math.MaxUint16, commands, func(p *n.PDU) (uint64, bool) {
+			enipNumber("enip_command enip.command", math.MaxUint16, commands, func(p *enipproto.PDU) (uint64, bool) {
 				return uint64(p.Command), true
 			}),
-			enipNumber("enip.status", math.MaxUint32, statuses, func(p *n.PDU) (uint64, bool) {
+			enipNumber("enip.status", math.MaxUint32, statuses, func(p *enipproto.PDU) (uint64, bool) {
 				return uint64(p.Status), true
 			}),
-			enipNumber("enip.protocol_version", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) {
+			enipNumber("enip.protocol_version", math.MaxUint16, nil, func(p *enipproto.PDU) (uint64, bool) {
 				return uint64(p.Version), p.HasVersion
 			}),
-			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *n.PDU) (uint64, bool) {
+			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *enipproto.PDU) (uint64, bool) {
 				return uint64(p.Capabilities), p.HasService
 			}),
-			enipIdentity("enip.revision", math.MaxUint16, func(identity *n.Identity) uint64 { return uint64(identity.Revision) }),
-			enipIdentity("enip.identity_status", math.MaxUint16, func(identity *n.Identity) uint64 {
+			enipIdentity("enip.revision", math.MaxUint16, func(identity *enipproto.Identity) uint64 { return uint64(identity.Revision) }),
+			enipIdentity("enip.identity_status", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.Status)
 			}),
-			enipIdentity("enip.state", math.MaxUint8, func(identity *n.Identity) uint64 { return uint64(identity.State) }),
-			enipIdentity("enip.serial", math.MaxUint32, func(identity *n.Identity) uint64 { return uint64(identity.Serial) }),
-			enipIdentity("enip.product_code", math.MaxUint16, func(identity *n.Identity) uint64 {
+			enipIdentity("enip.state", math.MaxUint8, func(identity *enipproto.Identity) uint64 { return uint64(identity.State) }),
+			enipIdentity("enip.serial", math.MaxUint32, func(identity *enipproto.Identity) uint64 { return uint64(identity.Serial) }),
+			enipIdentity("enip.product_code", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.ProductCode)
 			}),
-			enipIdentity("enip.device_type", math.MaxUint16, func(identity *n.Identity) uint64 {
+			enipIdentity("enip.device_type", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.DeviceType)
 			}),
-			enipIdentity("enip.vendor_id", math.MaxUint16, func(identity *n.Identity) uint64 { return uint64(identity.Vendor) }),
-			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Attributes }),
-			enipCIP("enip.cip_instance", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Instances }),
-			enipCIP("enip.cip_class", math.MaxUint32, func(m *n.CIP) []uint32 { return m.Classes }),
-			enipCIP("enip.cip_status", math.MaxUint8, func(m *n.CIP) []uint32 {
+			enipIdentity("enip.vendor_id", math.MaxUint16, func(identity *enipproto.Identity) uint64 { return uint64(identity.Vendor) }),
+			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Attributes }),
+			enipCIP("enip.cip_instance", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Instances }),
+			enipCIP("enip.cip_class", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Classes }),
+			enipCIP("enip.cip_status", math.MaxUint8, func(m *enipproto.CIP) []uint32 {
 				if !m.Answer {
 					return nil
 				}
 				return []uint32{uint32(m.Status)}
 			}),
-			enipCIP("enip.cip_extendedstatus", math.MaxUint16, func(m *n.CIP) []uint32 {
+			enipCIP("enip.cip_extendedstatus", math.MaxUint16, func(m *enipproto.CIP) []uint32 {
 				list := make([]uint32, len(m.Extended))
 				for i, x := range m.Extended {
 					list[i] = uint32(x)
@@ -189,11 +189,11 @@ func enip() Protocol {
 			{
 				Names: []string{"cip_service", "enip.cip_service"},
 				Dirs:  Both,
-				Need:  After(n.Done),
+				Need:  After(enipproto.Done),
 				Value: ValueNeeded,
 				Parse: parseCIPService,
 			},
 		},
-		Events: n.Anomalies,
+		Events: enipproto.Anomalies,
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"fengsui/capture/flow"
-	k "fengsui/capture/proto/ike"
+	ikeproto "fengsui/capture/proto/ike"
 )
 
 // ikeAttributes are the names that ike.chosen_sa_attribute accepts. It is read-only.
@@ -19,8 +19,8 @@ var ikeAttributes = []string{
 }
 
 // ikeTx returns the IKE message, or nil if it has no version or was not sent in the view's direction.
-func ikeTx(v *View) *k.Transaction {
-	t, ok := v.Tx.(*k.Transaction)
+func ikeTx(v *View) *ikeproto.Transaction {
+	t, ok := v.Tx.(*ikeproto.Transaction)
 	if !ok || t.Major == 0 || t.Only != v.Dir {
 		return nil
 	}
@@ -41,16 +41,16 @@ func parseIKEChosenAttribute(value string) (func(v *View) bool, error) {
 	}
 	return func(v *View) bool {
 		t := ikeTx(v)
-		return t != nil && slices.Contains(t.Chosen(), k.Attribute{Name: name, Value: uint32(want)})
+		return t != nil && slices.Contains(t.Chosen(), ikeproto.Attribute{Name: name, Value: uint32(want)})
 	}, nil
 }
 
 func ike() Protocol {
-	singleBuffer := func(name string, dirs Dirs, get func(t *k.Transaction) []byte) Buffer {
+	singleBuffer := func(name string, dirs Dirs, get func(t *ikeproto.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  dirs,
-			Need:  After(k.Done),
+			Need:  After(ikeproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				t := ikeTx(v)
 				if t == nil || i > 0 {
@@ -61,11 +61,11 @@ func ike() Protocol {
 			},
 		}
 	}
-	number := func(name string, limit uint64, get func(t *k.Transaction) (int, bool)) Number {
+	number := func(name string, limit uint64, get func(t *ikeproto.Transaction) (int, bool)) Number {
 		return Number{
 			Names: []string{name},
 			Dirs:  Both,
-			Need:  After(k.Done),
+			Need:  After(ikeproto.Done),
 			Max:   limit,
 			Get: func(v *View, i int) (uint64, bool) {
 				t := ikeTx(v)
@@ -80,14 +80,14 @@ func ike() Protocol {
 	return Protocol{
 		App: flow.AppIKE,
 		Buffers: []Buffer{
-			singleBuffer("ike.init_spi", ToServer, func(t *k.Transaction) []byte { return []byte(t.InitiatorSPI()) }),
-			singleBuffer("ike.resp_spi", ToClient, func(t *k.Transaction) []byte { return []byte(t.ResponderSPI()) }),
-			singleBuffer("ike.key_exchange_payload", Both, func(t *k.Transaction) []byte { return t.Key }),
-			singleBuffer("ike.nonce_payload", Both, func(t *k.Transaction) []byte { return t.Nonce }),
+			singleBuffer("ike.init_spi", ToServer, func(t *ikeproto.Transaction) []byte { return []byte(t.InitiatorSPI()) }),
+			singleBuffer("ike.resp_spi", ToClient, func(t *ikeproto.Transaction) []byte { return []byte(t.ResponderSPI()) }),
+			singleBuffer("ike.key_exchange_payload", Both, func(t *ikeproto.Transaction) []byte { return t.Key }),
+			singleBuffer("ike.nonce_payload", Both, func(t *ikeproto.Transaction) []byte { return t.Nonce }),
 			{
 				Names: []string{"ike.vendor"},
 				Dirs:  ToServer,
-				Need:  After(k.Done),
+				Need:  After(ikeproto.Done),
 				Multi: true,
 				Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
 					t := ikeTx(v)
@@ -99,11 +99,11 @@ func ike() Protocol {
 			},
 		},
 		Numbers: []Number{
-			number("ike.exchtype", 255, func(t *k.Transaction) (int, bool) { return int(t.Exchange), true }),
-			number("ike.key_exchange_payload_length", math.MaxUint32, func(t *k.Transaction) (int, bool) {
+			number("ike.exchtype", 255, func(t *ikeproto.Transaction) (int, bool) { return int(t.Exchange), true }),
+			number("ike.key_exchange_payload_length", math.MaxUint32, func(t *ikeproto.Transaction) (int, bool) {
 				return t.KeyBytes, t.Key != nil
 			}),
-			number("ike.nonce_payload_length", math.MaxUint32, func(t *k.Transaction) (int, bool) {
+			number("ike.nonce_payload_length", math.MaxUint32, func(t *ikeproto.Transaction) (int, bool) {
 				return t.NonceBytes, t.Nonce != nil
 			}),
 		},
@@ -111,11 +111,11 @@ func ike() Protocol {
 			{
 				Names: []string{"ike.chosen_sa_attribute"},
 				Dirs:  ToClient,
-				Need:  After(k.Done),
+				Need:  After(ikeproto.Done),
 				Value: ValueNeeded,
 				Parse: parseIKEChosenAttribute,
 			},
 		},
-		Events: k.Anomalies,
+		Events: ikeproto.Anomalies,
 	}
 }

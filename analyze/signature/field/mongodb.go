@@ -2,7 +2,7 @@ package field
 
 import (
 	"fengsui/capture/flow"
-	m "fengsui/capture/proto/mongodb"
+	mongodbproto "fengsui/capture/proto/mongodb"
 )
 
 // mongodb returns the table of MongoDB. Its keywords are extensions, since Suricata has none for this protocol.
@@ -12,15 +12,15 @@ func mongodb() Protocol {
 		Buffers: []Buffer{{
 			Names: []string{"mongodb.command"},
 			Dirs:  ToServer,
-			Need:  After(m.Done),
+			Need:  After(mongodbproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*m.Transaction)
+				t, ok := v.Tx.(*mongodbproto.Transaction)
 				if !ok || i > 0 || len(t.Statement) == 0 {
 					return nil, false
 				}
 				return t.Statement, true
 			},
 		}},
-		Events: m.Anomalies,
+		Events: mongodbproto.Anomalies,
 	}
 }

@@ -6,30 +6,30 @@ import (
 	"strings"
 
 	"fengsui/capture/flow"
-	m "fengsui/capture/proto/mqtt"
+	mqttproto "fengsui/capture/proto/mqtt"
 )
 
 // mqttTx returns the transaction if it belongs to the view's direction, and nil otherwise.
-func mqttTx(v *View) *m.Transaction {
-	if t, ok := v.Tx.(*m.Transaction); ok && v.Dir == t.Only {
+func mqttTx(v *View) *mqttproto.Transaction {
+	if t, ok := v.Tx.(*mqttproto.Transaction); ok && v.Dir == t.Only {
 		return t
 	}
 	return nil
 }
 
 // mqttBytes defines a buffer for one field of the transaction's first message of a type.
-func mqttBytes(name string, kind uint8, get func(msg *m.Message) []byte) Buffer {
+func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(m.Begun),
+		Need:  After(mqttproto.Begun),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			t := mqttTx(v)
 			if t == nil || i > 0 {
 				return nil, false
 			}
 			msg := t.First(kind)
-			if msg == nil || kind == m.Connect && msg.Connect == nil {
+			if msg == nil || kind == mqttproto.Connect && msg.Connect == nil {
 				return nil, false
 			}
 			b := get(msg)
@@ -43,7 +43,7 @@ func mqttTopics(name string, kind uint8) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(m.Begun),
+		Need:  After(mqttproto.Begun),
 		Multi: true,
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			t := mqttTx(v)
@@ -59,11 +59,11 @@ func mqttTopics(name string, kind uint8) Buffer {
 }
 
 // mqttNumber defines a numeric keyword with one value for each message of the transaction.
-func mqttNumber(name string, words map[string]uint64, get func(msg *m.Message) uint64) Number {
+func mqttNumber(name string, words map[string]uint64, get func(msg *mqttproto.Message) uint64) Number {
 	return Number{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(m.Done),
+		Need:  After(mqttproto.Done),
 		Max:   255,
 		Words: words,
 		Get: func(v *View, i int) (uint64, bool) {
@@ -122,11 +122,11 @@ func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	return func(n uint64) bool { return (n&mask == want) != differs }, nil
 }
 
-func mqttFlags(name string, bits map[string]uint64, get func(msg *m.Message) (uint64, bool)) Test {
+func mqttFlags(name string, bits map[string]uint64, get func(msg *mqttproto.Message) (uint64, bool)) Test {
 	return Test{
 		Names: []string{name},
 		Dirs:  Both,
-		Need:  After(m.Done),
+		Need:  After(mqttproto.Done),
 		Value: ValueNeeded,
 		Parse: func(value string) (func(v *View) bool, error) {
 			match, err := parseFlagList(value, bits)
@@ -152,30 +152,30 @@ func mqttFlags(name string, bits map[string]uint64, get func(msg *m.Message) (ui
 func mqtt() Protocol {
 	types := map[string]uint64{}
 	for i := range uint8(16) {
-		types[strings.ToLower(m.TypeName(i))] = uint64(i)
+		types[strings.ToLower(mqttproto.TypeName(i))] = uint64(i)
 	}
-	connectBuffer := func(name string, get func(c *m.Opening) []byte) Buffer {
-		return mqttBytes(name, m.Connect, func(msg *m.Message) []byte { return get(msg.Connect) })
+	connectBuffer := func(name string, get func(c *mqttproto.Opening) []byte) Buffer {
+		return mqttBytes(name, mqttproto.Connect, func(msg *mqttproto.Message) []byte { return get(msg.Connect) })
 	}
 	return Protocol{
 		App: flow.AppMQTT,
 		Buffers: []Buffer{
-			connectBuffer("mqtt.connect.clientid", func(c *m.Opening) []byte { return c.ClientID }),
-			connectBuffer("mqtt.connect.username", func(c *m.Opening) []byte { return c.Username }),
-			connectBuffer("mqtt.connect.password", func(c *m.Opening) []byte { return c.Password }),
-			connectBuffer("mqtt.connect.willtopic", func(c *m.Opening) []byte { return c.WillTopic }),
-			connectBuffer("mqtt.connect.willmessage", func(c *m.Opening) []byte { return c.WillMessage }),
-			connectBuffer("mqtt.connect.protocol_string", func(c *m.Opening) []byte { return c.Protocol }),
-			mqttBytes("mqtt.publish.message", m.Publish, func(msg *m.Message) []byte { return msg.Payload }),
-			mqttTopics("mqtt.publish.topic", m.Publish),
-			mqttTopics("mqtt.subscribe.topic", m.Subscribe),
-			mqttTopics("mqtt.unsubscribe.topic", m.Unsubscribe),
+			connectBuffer("mqtt.connect.clientid", func(c *mqttproto.Opening) []byte { return c.ClientID }),
+			connectBuffer("mqtt.connect.username", func(c *mqttproto.Opening) []byte { return c.Username }),
+			connectBuffer("mqtt.connect.password", func(c *mqttproto.Opening) []byte { return c.Password }),
+			connectBuffer("mqtt.connect.willtopic", func(c *mqttproto.Opening) []byte { return c.WillTopic }),
+			connectBuffer("mqtt.connect.willmessage", func(c *mqttproto.Opening) []byte { return c.WillMessage }),
+			connectBuffer("mqtt.connect.protocol_string", func(c *mqttproto.Opening) []byte { return c.Protocol }),
+			mqttBytes("mqtt.publish.message", mqttproto.Publish, func(msg *mqttproto.Message) []byte { return msg.Payload }),
+			mqttTopics("mqtt.publish.topic", mqttproto.Publish),
+			mqttTopics("mqtt.subscribe.topic", mqttproto.Subscribe),
+			mqttTopics("mqtt.unsubscribe.topic", mqttproto.Unsubscribe),
 		},
 		Numbers: []Number{
 			{
 				Names: []string{"mqtt.protocol_version"},
 				Dirs:  Both,
-				Need:  After(m.Begun),
+				Need:  After(mqttproto.Begun),
 				Max:   255,
 				Get: func(v *View, i int) (uint64, bool) {
 					t := mqttTx(v)
@@ -185,27 +185,27 @@ func mqtt() Protocol {
 					return uint64(t.Version), true
 				},
 			},
-			mqttNumber("mqtt.type", types, func(msg *m.Message) uint64 { return uint64(msg.Type) }),
-			mqttNumber("mqtt.qos", nil, func(msg *m.Message) uint64 { return uint64(msg.QoS()) }),
+			mqttNumber("mqtt.type", types, func(msg *mqttproto.Message) uint64 { return uint64(msg.Type) }),
+			mqttNumber("mqtt.qos", nil, func(msg *mqttproto.Message) uint64 { return uint64(msg.QoS()) }),
 			{
 				Names: []string{"mqtt.reason_code", "mqtt.connack.return_code"},
 				Dirs:  Both,
-				Need:  After(m.Done),
+				Need:  After(mqttproto.Done),
 				Max:   255,
 				Get:   mqttReason,
 			},
 		},
 		Tests: []Test{
-			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(msg *m.Message) (uint64, bool) {
+			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(msg *mqttproto.Message) (uint64, bool) {
 				return uint64(msg.Flags), true
 			}),
 			mqttFlags("mqtt.connect.flags", map[string]uint64{
-				"username":      m.FlagUsername,
-				"password":      m.FlagPassword,
-				"will":          m.FlagWill,
-				"will_retain":   m.FlagWillRetain,
-				"clean_session": m.FlagCleanSession,
-			}, func(msg *m.Message) (uint64, bool) {
+				"username":      mqttproto.FlagUsername,
+				"password":      mqttproto.FlagPassword,
+				"will":          mqttproto.FlagWill,
+				"will_retain":   mqttproto.FlagWillRetain,
+				"clean_session": mqttproto.FlagCleanSession,
+			}, func(msg *mqttproto.Message) (uint64, bool) {
 				if msg.Connect == nil {
 					return 0, false
 				}
@@ -214,12 +214,12 @@ func mqtt() Protocol {
 			{
 				Names: []string{"mqtt.connack.session_present"},
 				Dirs:  Both,
-				Need:  After(m.Done),
+				Need:  After(mqttproto.Done),
 				Value: ValueNeeded,
 				Parse: parseMQTTSessionPresent,
 			},
 		},
-		Events: m.Anomalies, Frames: m.Frames,
+		Events: mqttproto.Anomalies, Frames: mqttproto.Frames,
 	}
 }
 
@@ -253,7 +253,7 @@ func parseMQTTSessionPresent(value string) (func(v *View) bool, error) {
 		if t == nil {
 			return false
 		}
-		msg := t.First(m.Connack)
+		msg := t.First(mqttproto.Connack)
 		return msg != nil && msg.SessionPresent == want
 	}, nil
 }

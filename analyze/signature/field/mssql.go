@@ -3,7 +3,7 @@ package field
 import (
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/database"
-	m "fengsui/capture/proto/mssql"
+	mssqlproto "fengsui/capture/proto/mssql"
 )
 
 // mssql returns the table of SQL Server. Its keywords are extensions, since Suricata has none for this protocol.
@@ -15,13 +15,13 @@ func mssql() Protocol {
 			Dirs:  ToServer,
 			Need:  After(database.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*m.Transaction)
+				t, ok := v.Tx.(*mssqlproto.Transaction)
 				if !ok || i > 0 || len(t.Text) == 0 {
 					return nil, false
 				}
 				return t.Text, true
 			},
 		}},
-		Events: m.Anomalies,
+		Events: mssqlproto.Anomalies,
 	}
 }

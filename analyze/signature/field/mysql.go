@@ -3,7 +3,7 @@ package field
 import (
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/database"
-	m "fengsui/capture/proto/mysql"
+	mysqlproto "fengsui/capture/proto/mysql"
 )
 
 // mysql returns the rule keywords of MySQL. In each Get, i is the index of the value: a transaction has one command and
@@ -17,7 +17,7 @@ func mysql() Protocol {
 				Dirs:  ToServer,
 				Need:  After(database.Done),
 				Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-					t, ok := v.Tx.(*m.Transaction)
+					t, ok := v.Tx.(*mysqlproto.Transaction)
 					if !ok || i > 0 || len(t.Text) == 0 {
 						return nil, false
 					}
@@ -30,7 +30,7 @@ func mysql() Protocol {
 				Need:  After(database.Done),
 				Multi: true,
 				Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-					t, ok := v.Tx.(*m.Transaction)
+					t, ok := v.Tx.(*mysqlproto.Transaction)
 					if !ok || i >= len(t.Lines) {
 						return nil, false
 					}
@@ -38,6 +38,6 @@ func mysql() Protocol {
 				},
 			},
 		},
-		Events: m.Anomalies,
+		Events: mysqlproto.Anomalies,
 	}
 }

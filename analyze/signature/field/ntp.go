@@ -2,20 +2,20 @@ package field
 
 import (
 	"fengsui/capture/flow"
-	n "fengsui/capture/proto/ntp"
+	ntpproto "fengsui/capture/proto/ntp"
 )
 
 // ntp returns the rule keywords of NTP. Each has a single value, so Get fails for an index i above 0.
 func ntp() Protocol {
-	number := func(name string, words map[string]uint64, get func(t *n.Transaction) (uint8, bool)) Number {
+	number := func(name string, words map[string]uint64, get func(t *ntpproto.Transaction) (uint8, bool)) Number {
 		return Number{
 			Names: []string{name},
 			Dirs:  Both,
-			Need:  After(n.Done),
+			Need:  After(ntpproto.Done),
 			Max:   255,
 			Words: words,
 			Get: func(v *View, i int) (uint64, bool) {
-				t, ok := v.Tx.(*n.Transaction)
+				t, ok := v.Tx.(*ntpproto.Transaction)
 				if !ok || i > 0 || !t.Readable {
 					return 0, false
 				}
@@ -26,16 +26,16 @@ func ntp() Protocol {
 	}
 	modes := map[string]uint64{}
 	for m := range uint8(8) {
-		modes[n.ModeName(m)] = uint64(m)
+		modes[ntpproto.ModeName(m)] = uint64(m)
 	}
 	return Protocol{
 		App: flow.AppNTP,
 		Buffers: []Buffer{{
 			Names: []string{"ntp.reference_id"},
 			Dirs:  Both,
-			Need:  After(n.Done),
+			Need:  After(ntpproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*n.Transaction)
+				t, ok := v.Tx.(*ntpproto.Transaction)
 				if !ok || i > 0 || !t.Timed() {
 					return nil, false
 				}
@@ -43,10 +43,10 @@ func ntp() Protocol {
 			},
 		}},
 		Numbers: []Number{
-			number("ntp.version", nil, func(t *n.Transaction) (uint8, bool) { return t.Version, true }),
-			number("ntp.mode", modes, func(t *n.Transaction) (uint8, bool) { return t.Mode, true }),
-			number("ntp.stratum", nil, func(t *n.Transaction) (uint8, bool) { return t.Stratum, t.Timed() }),
+			number("ntp.version", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Version, true }),
+			number("ntp.mode", modes, func(t *ntpproto.Transaction) (uint8, bool) { return t.Mode, true }),
+			number("ntp.stratum", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Stratum, t.Timed() }),
 		},
-		Events: n.Anomalies,
+		Events: ntpproto.Anomalies,
 	}
 }

@@ -3,7 +3,7 @@ package field
 import (
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/database"
-	p "fengsui/capture/proto/pgsql"
+	pgsqlproto "fengsui/capture/proto/pgsql"
 )
 
 // pgsql returns the rule keywords of PostgreSQL. The query is a single value, so Get fails for an index i above 0.
@@ -15,13 +15,13 @@ func pgsql() Protocol {
 			Dirs:  ToServer,
 			Need:  After(database.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*p.Transaction)
+				t, ok := v.Tx.(*pgsqlproto.Transaction)
 				if !ok || i > 0 || len(t.Text) == 0 {
 					return nil, false
 				}
 				return t.Text, true
 			},
 		}},
-		Events: p.Anomalies,
+		Events: pgsqlproto.Anomalies,
 	}
 }

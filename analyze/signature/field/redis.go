@@ -2,7 +2,7 @@ package field
 
 import (
 	"fengsui/capture/flow"
-	r "fengsui/capture/proto/redis"
+	redisproto "fengsui/capture/proto/redis"
 )
 
 // redis returns the table of Redis. Its keywords are extensions, since Suricata has none for this protocol.
@@ -12,15 +12,15 @@ func redis() Protocol {
 		Buffers: []Buffer{{
 			Names: []string{"redis.command"},
 			Dirs:  ToServer,
-			Need:  After(r.Done),
+			Need:  After(redisproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*r.Transaction)
+				t, ok := v.Tx.(*redisproto.Transaction)
 				if !ok || i > 0 {
 					return nil, false
 				}
 				return t.Text, true
 			},
 		}},
-		Events: r.Anomalies,
+		Events: redisproto.Anomalies,
 	}
 }

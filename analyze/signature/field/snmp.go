@@ -4,18 +4,18 @@ import (
 	"math"
 
 	"fengsui/capture/flow"
-	s "fengsui/capture/proto/snmp"
+	snmpproto "fengsui/capture/proto/snmp"
 )
 
 // snmp returns the rule keywords of SNMP. Each has a single value, so Get fails for an index i above 0.
 func snmp() Protocol {
-	buffer := func(name string, get func(t *s.Transaction) []byte) Buffer {
+	buffer := func(name string, get func(t *snmpproto.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  Both,
-			Need:  After(s.Done),
+			Need:  After(snmpproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*s.Transaction)
+				t, ok := v.Tx.(*snmpproto.Transaction)
 				if !ok || i > 0 {
 					return nil, false
 				}
@@ -24,14 +24,14 @@ func snmp() Protocol {
 			},
 		}
 	}
-	number := func(name string, get func(t *s.Transaction) (uint8, bool)) Number {
+	number := func(name string, get func(t *snmpproto.Transaction) (uint8, bool)) Number {
 		return Number{
 			Names: []string{name},
 			Dirs:  Both,
-			Need:  After(s.Done),
+			Need:  After(snmpproto.Done),
 			Max:   math.MaxUint32,
 			Get: func(v *View, i int) (uint64, bool) {
-				t, ok := v.Tx.(*s.Transaction)
+				t, ok := v.Tx.(*snmpproto.Transaction)
 				if !ok || i > 0 {
 					return 0, false
 				}
@@ -40,8 +40,8 @@ func snmp() Protocol {
 			},
 		}
 	}
-	trap := number("snmp.trap_type", func(t *s.Transaction) (uint8, bool) {
-		return uint8(t.TrapType), t.HasPDU && t.PDU == s.TrapV1
+	trap := number("snmp.trap_type", func(t *snmpproto.Transaction) (uint8, bool) {
+		return uint8(t.TrapType), t.HasPDU && t.PDU == snmpproto.TrapV1
 	})
 	trap.Max, trap.Words = math.MaxUint8, map[string]uint64{ // RFC 1157 4.1.6
 		"coldstart":             0,
@@ -55,14 +55,14 @@ func snmp() Protocol {
 	return Protocol{
 		App: flow.AppSNMP,
 		Buffers: []Buffer{
-			buffer("snmp.community", func(t *s.Transaction) []byte { return t.Community }),
-			buffer("snmp.usm", func(t *s.Transaction) []byte { return t.User }),
+			buffer("snmp.community", func(t *snmpproto.Transaction) []byte { return t.Community }),
+			buffer("snmp.usm", func(t *snmpproto.Transaction) []byte { return t.User }),
 		},
 		Numbers: []Number{
-			number("snmp.version", func(t *s.Transaction) (uint8, bool) { return t.Version, t.Version != 0 }),
-			number("snmp.pdu_type", func(t *s.Transaction) (uint8, bool) { return t.PDU, t.HasPDU }),
+			number("snmp.version", func(t *snmpproto.Transaction) (uint8, bool) { return t.Version, t.Version != 0 }),
+			number("snmp.pdu_type", func(t *snmpproto.Transaction) (uint8, bool) { return t.PDU, t.HasPDU }),
 			trap,
 		},
-		Events: s.Anomalies,
+		Events: snmpproto.Anomalies,
 	}
 }

@@ -3,7 +3,7 @@ package field
 import (
 	"fengsui/capture/flow"
 	"fengsui/capture/proto/database"
-	o "fengsui/capture/proto/tns"
+	tnsproto "fengsui/capture/proto/tns"
 )
 
 // tns returns the table of Oracle TNS. Its keywords are extensions, since Suricata has none for this protocol.
@@ -15,13 +15,13 @@ func tns() Protocol {
 			Dirs:  ToServer,
 			Need:  After(database.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				t, ok := v.Tx.(*o.Transaction)
+				t, ok := v.Tx.(*tnsproto.Transaction)
 				if !ok || i > 0 || len(t.Text) == 0 {
 					return nil, false
 				}
 				return t.Text, true
 			},
 		}},
-		Events: o.Anomalies,
+		Events: tnsproto.Anomalies,
 	}
 }

@@ -2,7 +2,7 @@
 //
 // A backup consists of the site's state, the archive segments that the state refers to, and the site's secrets,
 // encrypted to the recovery key. The directory is itself an archive, so a second backup into it copies only the missing
-// segments. Each backup has its own manifest ([Note]) and state:
+// segments. Each backup has its own manifest ([Manifest]) and state:
 //
 //	DIR/20261217T083000Z.backup   the manifest: JSON, a newline, the site's signature over the JSON in base64
 //	DIR/20261217T083000Z.state    a snapshot of the state

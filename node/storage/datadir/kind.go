@@ -22,7 +22,7 @@
 //
 // # Concurrency
 //
-// Inspect, Trust, Begin, Look and Close must not be called concurrently. The other methods are safe for concurrent use.
+// Inspect, Trust, Begin, Scan and Close must not be called concurrently. The other methods are safe for concurrent use.
 package datadir
 
 import (
