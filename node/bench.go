@@ -230,7 +230,8 @@ func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	}
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
-	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now, now-int64(p.random.IntN(1e9)), 0, 0
+	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now,
+		now-int64(p.random.IntN(1e9)), 0, 0
 	parties.FlowId, parties.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
 	parties.SrcIp, parties.DestIp = []byte{
 		10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256)),

@@ -45,7 +45,8 @@ type RecoveryResult struct {
 	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
 	// The remaining fields are set only by Restore.
-	Parent string `json:"parent,omitempty"` // the parent site, which sends back the data that it has received since the backup
+	// the parent site, which sends back the data that it has received since the backup
+	Parent string `json:"parent,omitempty"`
 	*nodefiles.Result
 }
 

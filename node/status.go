@@ -127,7 +127,8 @@ func (n *Node) checkParts(context.Context) (telemetry.State, string) {
 	if len(panics) == 0 {
 		return telemetry.OK, ""
 	}
-	return telemetry.Degraded, "panicked and went on: " + strings.Join(panics, ", ") + ": report it with this node's log"
+	return telemetry.Degraded, "panicked and went on: " + strings.Join(panics, ", ") +
+		": report it with this node's log"
 }
 
 // Thresholds of the disk health check.

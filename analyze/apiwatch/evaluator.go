@@ -114,7 +114,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	}
 	// Personal data is a leak if it went to an anonymous or enumerating caller, in a server error, or in bulk.
 	// Otherwise a list of people only lacks masking.
-	if _, enumerated := v.Flaws[Enumerable]; v.Anonymous || enumerated || c.status >= 500 || tally.People() >= minBulkPeople {
+	if _, enumerated := v.Flaws[Enumerable]; v.Anonymous || enumerated || c.status >= 500 ||
+		tally.People() >= minBulkPeople {
 		v.Leaked = tally
 	} else if tally.People() >= minListPeople {
 		v.addVulnerability(Unmasked, "")
@@ -154,7 +155,8 @@ func (e *Evaluator) classifyResponse(
 	history, hasPersonName := e.endpoints.get(key), false
 	history.responses++
 	// Besides the sample, classify any response with personal data while the endpoint has no grade yet.
-	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 || tally != nil && history.grade == 0 {
+	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 ||
+		tally != nil && history.grade == 0 {
 		call.members = call.response.fields(fieldsMax)
 		for _, column := range columnsOf(call.members) {
 			label := scheme.Classify(column)

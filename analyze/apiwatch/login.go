@@ -60,7 +60,8 @@ func (pc *parsedCall) failed() bool {
 		case m.depth > 1:
 		case name == "success" || name == "ok":
 			return value == "false"
-		case name == "error" && !isSuccessCode && value != "false", (name == "code" || name == "errcode") && !isSuccessCode,
+		case name == "error" && !isSuccessCode && value != "false",
+			(name == "code" || name == "errcode") && !isSuccessCode,
 			name == "faultcode",
 			slices.Contains([]string{"msg", "message", "errmsg", "status", "result"}, name) && hasErrorText(value):
 			return true

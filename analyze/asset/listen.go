@@ -97,7 +97,8 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 		case event.DestinationIP:
 			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
-			zonesAreLocal := e.Class == event.ClassTraffic // a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
+			// a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
+			zonesAreLocal := e.Class == event.ClassTraffic
 			summary.clientInside = summary.clientInside || zonesAreLocal && f.Name() == event.ObserverIngressZone
 			summary.serverInside = summary.serverInside || zonesAreLocal && f.Name() == event.ObserverEgressZone
 		case event.DestinationPort:
@@ -229,7 +230,11 @@ func (l *Listener) Event(e *event.Event) {
 		})
 	}
 	if summary.serverInside && summary.port != 0 && summary.showsService(e) {
-		key := dedupKey{port: uint64(summary.port), digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol), tcp: summary.tcp}
+		key := dedupKey{
+			port:   uint64(summary.port),
+			digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol),
+			tcp:    summary.tcp,
+		}
 		if !summary.fromInternet() {
 			key.peer = summary.client.As16()
 		}
@@ -283,7 +288,8 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 		banner = e.Text(event.FTPReply)
 	}
 	service := Recognise(sanitize(string(summary.protocol)), banner)
-	service.Port, service.Transport, service.Print = summary.port, "udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	service.Port, service.Transport, service.Print = summary.port,
+		"udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
 	if summary.tcp {
 		service.Transport = "tcp"
 	}

@@ -235,13 +235,19 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	}
 	if accept {
 		u.changed = u.changed || port.Product != observed.Product || port.Version != observed.Version
-		port.Product, port.Version, port.CPE, port.Source = observed.Product, observed.Version, sanitize(observed.CPE), observed.Source
+		port.Product, port.Version, port.CPE, port.Source = observed.Product, observed.Version, sanitize(observed.CPE),
+			observed.Source
 	}
 	if port.Protocol == "" || accept {
 		u.set(&port.Protocol, observed.Protocol)
 	}
 	if !differ(port.Print, observed.Print) ||
-		u.recordUnlessRepeat(Turn{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}) {
+		u.recordUnlessRepeat(Turn{
+			What: PrintChanged,
+			Port: port.Name(),
+			From: port.Print,
+			To:   sanitize(observed.Print),
+		}) {
 		u.set(&port.Print, observed.Print)
 	}
 }

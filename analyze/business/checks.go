@@ -191,7 +191,8 @@ func (i *checkInput) checkBurst() *finding {
 }
 
 func (i *checkInput) checkHours() *finding {
-	if !i.isPerson() || i.isAnonymousPublicUser() || i.Refused || i.Verb == Logout || i.Account == "" && i.Verb == Login {
+	if !i.isPerson() || i.isAnonymousPublicUser() || i.Refused || i.Verb == Logout ||
+		i.Account == "" && i.Verb == Login {
 		return nil
 	}
 	check, at := OddHours, Beijing(i.At)

@@ -156,7 +156,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	a := j.attackers[other].ifActiveAt(f)
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
 	pivot := false
-	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil && (a == nil || reached.stage.isBreach()) {
+	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil &&
+		(a == nil || reached.stage.isBreach()) {
 		a, pivot = reached.attack, true
 	}
 	if a == nil && outward && f.Stage != "" {
@@ -175,7 +176,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
 		a.Victims = appendUnique(a.Victims, victim.name)
-		if reached := j.progressByVictim[victim]; reached.attack.ifActiveAt(f) == nil || f.Stage.rank() >= reached.stage.rank() {
+		if reached := j.progressByVictim[victim]; reached.attack.ifActiveAt(f) == nil ||
+			f.Stage.rank() >= reached.stage.rank() {
 			j.progressByVictim[victim] = progress{a, f.Stage}
 		}
 	}

@@ -149,7 +149,8 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 // cases below keep the activity from the class.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
 	// The activity rests on the rule's class or declared stage, not only on its techniques.
-	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" || len(a.Metadata[LabelStage]) > 0
+	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" ||
+		len(a.Metadata[LabelStage]) > 0
 	familyActivity := activityByFamily[family]
 	switch {
 	case familyActivity == harmless, family == "HUNTING":

@@ -156,7 +156,8 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 	}
 	networks = len(f.networks)
 	// Besides the minimum counts, there must be at least four networks for every five addresses.
-	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks && networks*5 >= len(f.addresses)*4
+	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks &&
+		networks*5 >= len(f.addresses)*4
 }
 
 // Race is the time after a forged response within which the genuine one arrives. A retransmitted query comes later.

@@ -74,7 +74,8 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 		return Date{}, bad
 	}
 	return Date{
-		time.Date(year, midnight.Month(), day, 0, 0, int(sinceMidnight/time.Second), int(sinceMidnight%time.Second), zone),
+		time.Date(year, midnight.Month(), day, 0, 0, int(sinceMidnight/time.Second), int(sinceMidnight%time.Second),
+			zone),
 		true,
 	}, nil
 }

@@ -51,7 +51,9 @@ type hit struct {
 type hits []hit
 
 func (h *hits) add(indicator *Indicator, seen string) {
-	if !slices.ContainsFunc(*h, func(other hit) bool { return other.Kind == indicator.Kind && other.Value == indicator.Value }) {
+	if !slices.ContainsFunc(*h, func(other hit) bool {
+		return other.Kind == indicator.Kind && other.Value == indicator.Value
+	}) {
 		*h = append(*h, hit{indicator, seen})
 	}
 }

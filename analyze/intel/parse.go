@@ -37,7 +37,9 @@ func Parse(file, text string) (*Set, []Problem) {
 }
 
 // eachLine calls visit for each indicator, with its value as written and the position of that value.
-func eachLine(file, text string, visit func(indicator *Indicator, written string, line, column int)) (problems []Problem) {
+func eachLine(
+	file, text string, visit func(indicator *Indicator, written string, line, column int),
+) (problems []Problem) {
 	for number := 1; text != ""; number++ {
 		var line string
 		line, text, _ = strings.Cut(text, "\n")

@@ -135,7 +135,8 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 		switch {
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
-		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel): // a number directly after another keeps its label, as in "phone: 138…, 139…"
+		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel):
+			// a number directly after another keeps its label, as in "phone: 138…, 139…"
 		default:
 			label = labelKind(labelIn(text[scanned:n.from]))
 		}

@@ -10,8 +10,9 @@ import (
 
 // Pseudo-kinds that a label may have besides the real ones.
 const (
-	otherLabel     Kind = "other"     // the number identifies a thing, not a person
-	vagueLabel     Kind = "vague"     // like otherLabel, unless another word is more specific: 编号 (number), but 身份证编号 (ID card number)
+	otherLabel Kind = "other" // the number identifies a thing, not a person
+	// like otherLabel, unless another word is more specific: 编号 (number), but 身份证编号 (ID card number)
+	vagueLabel     Kind = "vague"
 	publishedLabel Kind = "published" // an office's number or an example; overrides all other words
 )
 

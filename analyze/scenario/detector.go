@@ -131,7 +131,8 @@ func (as *activeStep) observe(view *eventView) *completion {
 	}
 	reason := state.gauge.add(as.step, view)
 	// Stop if the gauge did not trigger, or if this key raised an alert within the scenario's quiet period.
-	if reason == nil || as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
+	if reason == nil ||
+		as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
 	state.completed = &completion{
@@ -180,7 +181,8 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Class = Name
 	a.Grade = sc.Level
 	a.Severity = max(int(sc.Level)-1, 1)
-	a.Time, a.First, a.Last, a.Entity, a.Events = view.at, view.at, view.at, as.step.entity(view), slices.Clone(completed.events)
+	a.Time, a.First, a.Last, a.Entity, a.Events = view.at, view.at, view.at, as.step.entity(view),
+		slices.Clone(completed.events)
 	a.Metadata = map[string][]string{}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome

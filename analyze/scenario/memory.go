@@ -182,7 +182,12 @@ func (m *Memory) Restore(saved []byte) error {
 		if tables[entry.Step] == nil {
 			tables[entry.Step] = newTable(entry.Gauge)
 		}
-		t, state := tables[entry.Step], &keyState{key: entry.Key, gauge: gauges[entry.Gauge].make(), seen: entry.Seen, count: entry.Count}
+		t, state := tables[entry.Step], &keyState{
+			key:   entry.Key,
+			gauge: gauges[entry.Gauge].make(),
+			seen:  entry.Seen,
+			count: entry.Count,
+		}
 		if err := json.Unmarshal(entry.State, state.gauge); err != nil {
 			return fmt.Errorf("read a baseline of %s: %w", entry.Step, err)
 		}

@@ -69,7 +69,9 @@ func (s *Set) linkInputs(r *Rule) string {
 		return ""
 	}
 	for part, name := range r.Window.Rules {
-		i := slices.IndexFunc(s.rules, func(input *Rule) bool { return name != "" && (input.ID == name || input.Name == name) })
+		i := slices.IndexFunc(s.rules, func(input *Rule) bool {
+			return name != "" && (input.ID == name || input.Name == name)
+		})
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)

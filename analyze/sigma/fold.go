@@ -18,7 +18,8 @@ func fold(dst, src []byte) []byte {
 		x := binary.LittleEndian.Uint64(b[i:])
 		nonASCII |= x & high
 		low7 := x &^ high
-		capital := (low7 + 0x3f3f3f3f3f3f3f3f) &^ (low7 + 0x2525252525252525) &^ x & high // Adding 0x3f sets a byte's high bit if it is at least 'A', and adding 0x25 sets it if it is above 'Z'.
+		// Adding 0x3f sets a byte's high bit if it is at least 'A', and adding 0x25 sets it if it is above 'Z'.
+		capital := (low7 + 0x3f3f3f3f3f3f3f3f) &^ (low7 + 0x2525252525252525) &^ x & high
 		// Shifting 0x80 right by two gives 0x20, the lower-case bit.
 		binary.LittleEndian.PutUint64(b[i:], x|capital>>2)
 	}

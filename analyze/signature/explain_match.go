@@ -335,7 +335,8 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	// Unless the rule asks for packets, a TCP payload is left to the stream if it is part of one, or if the rule
 	// inspects transactions. A rule that matches empty input is also tried on an empty packet that delivered stream
 	// chunks.
-	inspectsPacket := !s.onlyStream && (s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
+	inspectsPacket := !s.onlyStream &&
+		(s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
 	if inspectsPacket && len(w.payload()) > 0 ||
 		s.matchesEmpty && len(values) > 0 && !w.pkt.Pseudo && !s.onlyStream && s.phase != phaseTx {
 		values, labels = append(values, w.payload()), append(labels, "payload")

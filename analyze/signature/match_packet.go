@@ -71,7 +71,8 @@ func (w *Worker) gatherCandidates(g *group) {
 // payload returns the packet bytes that rules may inspect. It returns nil for a packet that encapsulates another, and
 // for a flow that has switched to encryption.
 func (w *Worker) payload() []byte {
-	if w.pkt.Pseudo || w.pkt.Carrier || w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
+	if w.pkt.Pseudo || w.pkt.Carrier ||
+		w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
 		return nil
 	}
 	return w.pkt.Payload

@@ -58,7 +58,12 @@ func (s *txSide) progressOf(buffer, value int) *scanProgress {
 			return g
 		}
 	}
-	s.progress = append(s.progress, scanProgress{buffer: buffer, value: value, seen: -1, nextScanAt: firstBodyScanBytes})
+	s.progress = append(s.progress, scanProgress{
+		buffer:     buffer,
+		value:      value,
+		seen:       -1,
+		nextScanAt: firstBodyScanBytes,
+	})
 	return &s.progress[len(s.progress)-1]
 }
 
@@ -189,7 +194,8 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 	if revised {
 		side.nextFixed, side.nextPatternless, base.Revised[t.Dir] = 0, 0, false
 	}
-	for ; side.nextFixed < len(g.fixed) && (g.fixed[side.nextFixed].field.Need[t.Dir] <= progress || complete); side.nextFixed++ {
+	for ; side.nextFixed < len(g.fixed) &&
+		(g.fixed[side.nextFixed].field.Need[t.Dir] <= progress || complete); side.nextFixed++ {
 		w.scanTable(&g.fixed[side.nextFixed], t)
 	}
 	bodyDue := complete

@@ -156,7 +156,8 @@ func optStreamSize(b *builder, o rule.Option) error {
 	b.needsPerPacketCheck = true
 	b.hasStreamSize = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		return w.flow != nil && w.flow.TCP != nil && w.flow.TCP.State != stream.StateNone && w.pkt.Kind == packet.KindTCP &&
+		return w.flow != nil && w.flow.TCP != nil && w.flow.TCP.State != stream.StateNone &&
+			w.pkt.Kind == packet.KindTCP &&
 			test(w.streamSize(flow.ToServer), w.streamSize(flow.ToClient))
 	})
 	return nil

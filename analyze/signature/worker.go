@@ -270,7 +270,8 @@ func (w *Worker) anyFlowbit(nums []uint32) bool {
 }
 
 func (w *Worker) allFlowbits(nums []uint32) bool {
-	return w.flowState != nil && !slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
+	return w.flowState != nil &&
+		!slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
 }
 
 // flowbitsMax bounds the bits of one flow.

@@ -207,7 +207,8 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	case inherited.hidden != "":
 	case hiding == covering:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
-	case inherited.menuLevelsLeft <= 0 || hiding == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
+	case inherited.menuLevelsLeft <= 0 || hiding == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" ||
+		n.DataAtom == atom.Iframe:
 		inherited.hidden = hiding
 		if hiding != "" {
 			defer e.endBlock(n, len(e.Refs))
@@ -283,7 +284,8 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	switch n.DataAtom {
 	case atom.A, atom.Area:
 		// A plain link is also hidden if its only child is.
-		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild && onlyChild.Type == html.ElementNode &&
+		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild &&
+			onlyChild.Type == html.ElementNode &&
 			len(n.Attr) <= 2 && attr(onlyChild, "class") == "" {
 			hidden = cmp.Or(hidden, e.appearance(onlyChild))
 		}

@@ -107,7 +107,8 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return notDisplayed
 	}
 	s := style{}
-	clipsContent := slices.Contains([]atom.Atom{atom.Iframe, atom.Marquee, atom.Embed, atom.Object, atom.Img}, n.DataAtom)
+	clipsContent := slices.Contains([]atom.Atom{atom.Iframe, atom.Marquee, atom.Embed, atom.Object, atom.Img},
+		n.DataAtom)
 	if clipsContent {
 		s["width"], s["height"] = attr(n, "width"), attr(n, "height")
 	}

@@ -41,15 +41,16 @@ type Alert struct {
 
 // Logger writes the events of one worker. It has the methods of pipeline.Inspector.
 type Logger struct {
-	cfg          Config
-	out          *Output
-	buf          []byte
-	lines        uint64
-	timestamps   timeFormatter
-	headers      [headerCacheSize]flowHeader
-	alerts       []Alert
-	ready        []completedTx                  // transactions to write with the current packet
-	ended        []proto.Transaction            // ended holds the transactions that FlowEnd must skip, because they have been written
+	cfg        Config
+	out        *Output
+	buf        []byte
+	lines      uint64
+	timestamps timeFormatter
+	headers    [headerCacheSize]flowHeader
+	alerts     []Alert
+	ready      []completedTx // transactions to write with the current packet
+	// ended holds the transactions that FlowEnd must skip, because they have been written
+	ended        []proto.Transaction
 	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
 	writtenEarly map[proto.Transaction]struct{} // written, but not yet passed to the inspectors in full
 	nester       nester
@@ -194,7 +195,8 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ended)
 		l.ended = l.ended[:0]
 	}
-	if l.logDecode && !p.Pseudo && (p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
+	if l.logDecode && !p.Pseudo &&
+		(p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
 		l.writeDecode(p, f, dir)
 	}
 }

@@ -164,7 +164,9 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 }
 
 // writeFile writes a file with the transaction that carried it.
-func (l *Logger) writeFile(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, carried *file.File) {
+func (l *Logger) writeFile(
+	p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, carried *file.File,
+) {
 	b := l.beginRecord(p, f, dir, "fileinfo")
 	b = l.appendTransaction(b, tx)
 	b = appendString(b, "app_proto", f.App.String())

@@ -227,7 +227,8 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	flags := d.byte()
 	t := Type(flags & 15)
 	position := listPosition(flags >> 4)
-	if nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext || position == listNext && len(e.fields) == 0 {
+	if nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext ||
+		position == listNext && len(e.fields) == 0 {
 		d.failed = true
 		d.pos = len(d.src)
 		return

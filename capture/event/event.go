@@ -208,7 +208,13 @@ func (e *Event) addAddr(name Name, position listPosition, v netip.Addr) {
 		})
 	case v.IsValid():
 		b := v.As16()
-		e.fields = append(e.fields, Field{name: name, typ: TypeIP, position: position, size: 16, word: uint64(len(e.text))})
+		e.fields = append(e.fields, Field{
+			name:     name,
+			typ:      TypeIP,
+			position: position,
+			size:     16,
+			word:     uint64(len(e.text)),
+		})
 		e.text = append(e.text, b[:]...)
 	}
 }

@@ -108,7 +108,8 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 		return b.matchRange(n.operand, []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 40 + off), Size: 2}})
 	}
 	return anyOf(
-		allOf(b.matchEtherType(typeIP), hasTransport(net+9), b.matchFirstFragment(), byDirection(n.quals.dir, v4(0), v4(2))),
+		allOf(b.matchEtherType(typeIP), hasTransport(net+9), b.matchFirstFragment(),
+			byDirection(n.quals.dir, v4(0), v4(2))),
 		allOf(b.matchEtherType(typeIP6), hasTransport(net+6), byDirection(n.quals.dir, v6(0), v6(2))),
 	), nil
 }

@@ -306,7 +306,8 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 	case framingEther, framingPPP:
 		c = b.matchEtherType(typeMPLS)
 	case framingMPLS:
-		c = matchBytes(layout.netOffset-2, 1, 1, 0) // the previous label's bottom-of-stack bit is clear, so another label follows
+		// the previous label's bottom-of-stack bit is clear, so another label follows
+		c = matchBytes(layout.netOffset-2, 1, 1, 0)
 	default:
 		return nil, b.fail(n, "mpls has no meaning on this link type")
 	}

@@ -53,7 +53,8 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			if in.Op >= opLdIndW {
 				off += uint64(x)
 			}
-			size := uint64(4) >> ((in.Op & 0x18) >> 3) // the size bits are 0 for a word, 8 for a half word and 16 for a byte
+			// the size bits are 0 for a word, 8 for a half word and 16 for a byte
+			size := uint64(4) >> ((in.Op & 0x18) >> 3)
 			if off+size > uint64(len(b)) || in.K >= extensionOffset {
 				return false
 			}

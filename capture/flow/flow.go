@@ -134,13 +134,14 @@ func (f *Flow) SeenBoth() bool { return f.Count[0].Packets > 0 && f.Count[1].Pac
 func (f *Flow) Duration() time.Duration { return f.Last.Sub(f.First) }
 
 type links struct {
-	next, prev     *Flow         // in the timeout list
-	chain          *Flow         // in the hash bucket, or in the free list
-	lastSeen       time.Duration // the table's age at the flow's latest packet
-	list           uint8
-	clientIsB      bool   // the client is endpoint b of the key
-	hash           uint64 // selects the bucket
-	spilled        bool   // hashed with its VLAN tags, because too many flows differ only in their tags; see siblingsMax
+	next, prev *Flow         // in the timeout list
+	chain      *Flow         // in the hash bucket, or in the free list
+	lastSeen   time.Duration // the table's age at the flow's latest packet
+	list       uint8
+	clientIsB  bool   // the client is endpoint b of the key
+	hash       uint64 // selects the bucket
+	// hashed with its VLAN tags, because too many flows differ only in their tags; see siblingsMax
+	spilled        bool
 	asymmetricVLAN bool   // one direction has different VLAN tags from the key
 	otherVLANFromB bool   // that direction is the one from endpoint b
 	otherVLAN      uint64 // that direction's tags

@@ -43,7 +43,13 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	b = append(b, ": "...)
 	messageStart := len(b)
 	b = append(b, bytes.TrimPrefix(line, []byte(" "))...)
-	*h = logs.Header{Priority: -1, Line: b, Body: b[hostEnd+1:], Program: b[hostEnd+1 : name], Message: b[messageStart:]}
+	*h = logs.Header{
+		Priority: -1,
+		Line:     b,
+		Body:     b[hostEnd+1:],
+		Program:  b[hostEnd+1 : name],
+		Message:  b[messageStart:],
+	}
 	if hostEnd > 0 {
 		h.Host = b[:hostEnd]
 	}

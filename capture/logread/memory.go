@@ -114,7 +114,8 @@ type pending struct {
 // is reached. The caller must hold joinMu.
 func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
-	if m.pendingBytes+size > maxPendingBytes || m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
+	if m.pendingBytes+size > maxPendingBytes ||
+		m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
 		m.unjoined.Add(1)
 		return nil
 	}

@@ -197,7 +197,8 @@ func messageEnd(b []byte, from int) int {
 	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
 		end = from + feed + 1
 		limit = end
-		if b[0] == '<' && end < len(b) && b[end] != '<' { // the next line may continue this message, as in a stack trace
+		// the next line may continue this message, as in a stack trace
+		if b[0] == '<' && end < len(b) && b[end] != '<' {
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {
 				limit = end + next

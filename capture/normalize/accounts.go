@@ -67,7 +67,8 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 	}
 	name = strings.TrimRight(rest[:n], ".")
 	_, _, isAddress := parseIPv4Prefix(unsafeBytes(name))
-	isAnotherLabel := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") ||
+	isAnotherLabel := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") ||
+		strings.EqualFold(name, "ip") ||
 		strings.EqualFold(name, "id")
 	// A Chinese name has at most four characters.
 	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {

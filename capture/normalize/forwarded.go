@@ -50,7 +50,8 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 		token, after := nextToken(ps, rest)
 		// Collect up to two address tokens. A leading address with a port that is followed by another address is the
 		// virtual host.
-		if token.addresses > 0 && (n > 0 || !token.hasPort || ps.slots[s.ip].from != token.from || !nextIsAddress(ps, after)) {
+		if token.addresses > 0 &&
+			(n > 0 || !token.hasPort || ps.slots[s.ip].from != token.from || !nextIsAddress(ps, after)) {
 			found[n] = token
 			n++
 		} else if token.addresses > 0 { // a virtual host that is an address
@@ -88,9 +89,10 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 // logToken is one value of a log line: a word, a quoted string, or a comma-separated list.
 type logToken struct {
 	span
-	last                     span // the last address
-	items, addresses         int
-	quoted, hasPort, private bool // hasPort: the first address has a port, as upstream servers do; private refers to the last address
+	last             span // the last address
+	items, addresses int
+	// hasPort: the first address has a port, as upstream servers do; private refers to the last address
+	quoted, hasPort, private bool
 }
 
 func nextIsAddress(ps *parseState, from span) bool {

@@ -104,7 +104,8 @@ func (c *compiler) compileMapping(m yamlMember, node yamlNode) (fieldMapping, bo
 	for name := range strings.SplitSeq(words[0], separator) {
 		mapping.slots = append(mapping.slots, c.slot(node, name))
 	}
-	if hasType := c.compileModifiers(&mapping, node, m.key, words[1:]); !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
+	if hasType := c.compileModifiers(&mapping, node, m.key,
+		words[1:]); !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
 		name := tablesByTarget[m.key]
 		mapping.table = c.tables[name]
 	}
@@ -113,7 +114,9 @@ func (c *compiler) compileMapping(m yamlMember, node yamlNode) (fieldMapping, bo
 
 // compileModifiers compiles the transforms, type and table that follow the slot names. It reports whether a type was
 // given.
-func (c *compiler) compileModifiers(mapping *fieldMapping, node yamlNode, target string, words []string) (hasType bool) {
+func (c *compiler) compileModifiers(
+	mapping *fieldMapping, node yamlNode, target string, words []string,
+) (hasType bool) {
 	for i, word := range words {
 		// An older pack may define a table named "username", which takes precedence over the transform.
 		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) {

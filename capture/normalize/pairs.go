@@ -416,7 +416,8 @@ func (s *pairScan) lastValue(i int) span {
 		case strings.IndexByte(s.terminators, c) < 0:
 			return span{int32(i), int32(to)}
 		// Keep a bracket that is balanced within the value. Flipping the low bit of its index gives its counterpart.
-		case bracket >= 0 && bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[bracket^1]}):
+		case bracket >= 0 &&
+			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[bracket^1]}):
 			return span{int32(i), int32(to)}
 		}
 		to--

@@ -153,7 +153,8 @@ func (ps *parseState) unwrapRelayHeader() {
 	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
-	if inner.Priority < 0 && (inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
+	if inner.Priority < 0 &&
+		(inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
 		return
 	}
 	if inner.Time.IsZero() {

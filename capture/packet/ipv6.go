@@ -53,7 +53,9 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 // IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
 func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
-	n := cap(h) - cap(rest) // Both are normally slices of one frame, so n is the distance between their starts. The address comparison below detects a payload that was reassembled elsewhere.
+	// Both are normally slices of one frame, so n is the distance between their starts. The address comparison below
+	// detects a payload that was reassembled elsewhere.
+	n := cap(h) - cap(rest)
 	if p.ExtHdrs == 0 || rest == nil || n <= len(h) || cap(rest) > 0 && &h[:n+1][n] != &rest[:1][0] {
 		return h
 	}

@@ -7,7 +7,9 @@ import (
 
 // recordDetectionAnomalies records the anomalies of a flow whose protocol was just detected from one direction, and
 // schedules a check of the other direction.
-func (pi *Pipeline) recordDetectionAnomalies(f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol) {
+func (pi *Pipeline) recordDetectionAnomalies(
+	f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
+) {
 	if fs.wantsTLS && f.App != flow.AppTLS {
 		f.AppEvents |= flow.AppEventNoTLS
 	}

@@ -73,7 +73,8 @@ func (o *order) begin(i int, number uint64) {
 func (o *order) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		o.positions[i].current.Store(n + 1)
-		o.wakeWaiters(noFrame - 1) // wake all waiters: a worker without further frames is past everything below the frontier
+		// wake all waiters: a worker without further frames is past everything below the frontier
+		o.wakeWaiters(noFrame - 1)
 	}
 }
 

@@ -208,7 +208,8 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 // storeEarlyData stores data that was captured before the SYN/ACK. The server's acknowledgement will show whether it
 // was received.
 func (a *Assembler) storeEarlyData(s *Session, sender *side, p *packet.Packet) {
-	if off := sender.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
+	if off := sender.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 &&
+		off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
 		a.store(s, sender, off, p, rankDoubtful)
 		p.InStream = false // not yet part of any session
 	}

@@ -46,7 +46,8 @@ type session struct {
 	upward    bool               // the peer is the parent
 	ackedHead []byte             // digest of the last acknowledged position in the peer's log
 	topology  *topology.Document // the session ends when the topology changes
-	scope     []byte             // describes the routes of the lower site and the sites exempt from signing; see maskPosition
+	// describes the routes of the lower site and the sites exempt from signing; see maskPosition
+	scope []byte
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {

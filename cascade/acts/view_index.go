@@ -66,7 +66,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	in.end = end
 	if rebuild {
-		in.addsLeft = indexSlack - in.addsLeft // add counted down from zero, so this is the number of acts plus indexSlack
+		// add counted down from zero, so this is the number of acts plus indexSlack
+		in.addsLeft = indexSlack - in.addsLeft
 	}
 	return nil
 }

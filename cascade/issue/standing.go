@@ -138,7 +138,8 @@ func applyOverrides(all []Standing, tree *topology.Lineage) {
 			continue
 		}
 		nearer := slices.IndexFunc(all, func(standing Standing) bool {
-			return standing.Kind == s.Kind && standing.Name == s.Name && len(standing.Versions) > 0 && tree.Above(s.Issuer, standing.Issuer)
+			return standing.Kind == s.Kind && standing.Name == s.Name && len(standing.Versions) > 0 &&
+				tree.Above(s.Issuer, standing.Issuer)
 		})
 		if nearer >= 0 {
 			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded,

@@ -125,7 +125,8 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	if len(b)-r.off == outlineBytes && r.err == nil { // a batch without records (see Void); its Size field holds the number of lost records
+	// a batch without records (see Void); its Size field holds the number of lost records
+	if len(b)-r.off == outlineBytes && r.err == nil {
 		r.take(len(f.Root)+2, "nothing")
 		f.Lost = r.u32("lost")
 		return f, nil

@@ -160,7 +160,8 @@ func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fat
 		if their.Last < l.First || their.First > l.Last {
 			continue
 		}
-		if their.First <= l.First && l.Last <= their.Last && isSameBranch(mine, l, their.Last) && has(their.Last, their.After) {
+		if their.First <= l.First && l.Last <= their.Last && isSameBranch(mine, l, their.Last) &&
+			has(their.Last, their.After) {
 			return Held
 		}
 		fate = Doubt

@@ -120,7 +120,8 @@ func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSit
 	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
 	// higher.
 	own.epoch = max(own.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
-	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
+	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:],
+		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
 	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID),
 		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
 		return own, err

@@ -25,7 +25,8 @@ func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
 	if epoch.Grant != nil {
 		return i.s.putEpoch(epoch.Grant, at)
 	}
-	return i.s.put(bucketEpochs, epochKey(epoch.Origin, epoch.Epoch, epoch.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
+	return i.s.put(bucketEpochs, epochKey(epoch.Origin, epoch.Epoch, epoch.Life),
+		binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
 
 // Imported is a batch with its stream, sequence number and times. Life is the ID of the stream's epoch.

@@ -296,7 +296,12 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	after := journal.Next(before, first, len(leaves), ingest, journal.RootOf(leaves))
 	stream.Records += uint64(len(leaves))
 	v.Records += uint64(len(leaves))
-	return v.addLink(stream, journal.Link{First: first, Before: before, Last: first + uint64(len(leaves)) - 1, After: after})
+	return v.addLink(stream, journal.Link{
+		First:  first,
+		Before: before,
+		Last:   first + uint64(len(leaves)) - 1,
+		After:  after,
+	})
 }
 
 func (v *verifier) verifyGap(f *frameReader) error {
@@ -312,13 +317,20 @@ func (v *verifier) verifyGap(f *frameReader) error {
 		return errShort
 	}
 	stream.GivenUp += uint64(records)
-	return v.addLink(stream, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
+	return v.addLink(stream, journal.Link{
+		First:  first,
+		Before: before,
+		Last:   first + uint64(records) - 1,
+		After:  after,
+	})
 }
 
 // addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
 func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 	v.Entries++
-	at := slices.IndexFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First && e.head == link.Before })
+	at := slices.IndexFunc(stream.ends, func(e branchEnd) bool {
+		return e.seq+1 == link.First && e.head == link.Before
+	})
 	switch {
 	case at >= 0:
 		stream.ends[at] = branchEnd{link.Last, link.After}

@@ -44,7 +44,11 @@ type Writer struct {
 
 // NewWriter starts an export file of the given site, and writes the streams and their signed statements.
 func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) (*Writer, error) {
-	writer := &Writer{out: bufio.NewWriterSize(w, 256<<10), digest: gmcrypto.NewSM3(), streamIndex: map[journal.Lane]uint32{}}
+	writer := &Writer{
+		out:         bufio.NewWriterSize(w, 256<<10),
+		digest:      gmcrypto.NewSM3(),
+		streamIndex: map[journal.Lane]uint32{},
+	}
 	if _, err := writer.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)
 	}

@@ -47,7 +47,8 @@ func evaluateClaim(
 	}
 	sameKey := known && bytes.Equal(m.Key, cmd.Key)
 	// This is a repeated request: the key is already approved, or it has used this invite before and was not revoked.
-	if sameKey && (m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
+	if sameKey &&
+		(m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
 		return &wire.Outcome{Code: code, Member: m}, nil, nil
 	}
 	switch {

@@ -68,7 +68,8 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.LaneState) (list
 			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
 			continue
 		}
-		if stream.phase == phaseReady && state.Ends.Last() > stream.parentEnds.Last() && s.usage[stream.child] < maxUsage {
+		if stream.phase == phaseReady && state.Ends.Last() > stream.parentEnds.Last() &&
+			s.usage[stream.child] < maxUsage {
 			list = append(list, stream)
 		}
 	}

@@ -72,7 +72,8 @@ func (s *session) sendHeads() error {
 	s.mu.Lock()
 	for _, stream := range s.streams {
 		last := stream.delivered.Last()
-		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin || last <= stream.heads.seq {
+		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin ||
+			last <= stream.heads.seq {
 			continue
 		}
 		quiet := stream.heads.seen == last
@@ -160,7 +161,8 @@ func (s *session) handleGrant(stream *streamState, statement *wire.Statement) er
 		return err
 	}
 	if grant.Origin != stream.Origin || grant.Epoch != stream.Epoch {
-		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", grant.Origin, grant.Epoch, stream.Lane)
+		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", grant.Origin, grant.Epoch,
+			stream.Lane)
 	}
 	s.unsaved = append(s.unsaved, grant)
 	return nil

@@ -103,7 +103,9 @@ func (s *session) planEntry(
 	switch fate {
 	case journal.Held:
 		if stream.inFlight > 0 &&
-			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool { return batch.stream == stream && batch.link == link }) {
+			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool {
+				return batch.stream == stream && batch.link == link
+			}) {
 			return false, nil // sent out of order and not acknowledged yet
 		}
 		stream.delivered = stream.delivered.With(link)
@@ -139,7 +141,9 @@ func (s *session) windowHasSpace(source batchSource) bool {
 }
 
 // planBatch adds an entry to p as a batch and marks it as in flight.
-func (s *session) planBatch(p *sendPlan, stream *streamState, e *journal.Entry, link journal.Link, source batchSource) error {
+func (s *session) planBatch(
+	p *sendPlan, stream *streamState, e *journal.Entry, link journal.Link, source batchSource,
+) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	if e.Gap != nil {
 		b.Gap = &wire.Gap{

@@ -188,7 +188,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	}
 	for _, stream := range affected {
 		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected.
-		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 && stream.phase != phaseRefused &&
+		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 &&
+			stream.phase != phaseRefused &&
 			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
 			if err := s.resyncStream(stream, theirs); err != nil {
 				return err

@@ -97,7 +97,12 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	ss := &serverSession{Server: s, conn: wire.NewConn(conn), peer: peer, queue: make(chan incoming, wire.WindowBatches)}
+	ss := &serverSession{
+		Server: s,
+		conn:   wire.NewConn(conn),
+		peer:   peer,
+		queue:  make(chan incoming, wire.WindowBatches),
+	}
 	var err error
 	ss.budget, err = s.acquireBudget(peer.Site)
 	if err != nil {

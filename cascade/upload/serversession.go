@@ -408,7 +408,8 @@ func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) 
 // haltedMessage returns the instructions for operators about a disputed stream.
 func (ss *serverSession) haltedMessage(stream journal.Lane) string {
 	return wire.Clip(fmt.Sprintf("%s is halted: %s signed another head of its records than the one %s got through %s, so somebody has changed records on the way. "+
-		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", stream, stream.Origin, ss.cfg.Site,
+		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", stream, stream.Origin,
+		ss.cfg.Site,
 		ss.peer.Site, ss.cfg.Site, stream))
 }
 
@@ -486,7 +487,9 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 // a direct child. Any other epoch must come with the grant of its origin's parent. The result is the grant to send to
 // the child, or nil if the child needs none. Fields named Life hold an epoch ID, a hash that distinguishes two epochs
 // with the same number.
-func (ss *serverSession) ensureEpoch(ctx context.Context, info streamInfo, announced *wire.Life) (*journal.Signed, error) {
+func (ss *serverSession) ensureEpoch(
+	ctx context.Context, info streamInfo, announced *wire.Life,
+) (*journal.Signed, error) {
 	epochID := hashFromWire(announced.GetLife())
 	for _, recorded := range info.epochs {
 		if recorded.Life == epochID {

@@ -58,7 +58,9 @@ func (s *streamState) skip(position uint64) {
 // classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. localEnds
 // lists the branches that this site holds.
 func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.Fate {
-	fate := journal.FateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool { return s.ownHeads[head] })
+	fate := journal.FateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
+		return s.ownHeads[head]
+	})
 	if fate != journal.Doubt {
 		return fate
 	}

@@ -80,12 +80,14 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 		case !flat:
 			verdict = "GROWS"
 			errs = append(errs,
-				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(medians[2]), inMiB(medians[3])))
+				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(medians[2]),
+					inMiB(medians[3])))
 		case peak < mib/10:
 			smallFiles++
 			continue
 		}
-		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(medians[0]), inMiB(medians[1]),
+		table += fmt.Sprintf("| %s | %.1f | %.1f | %.1f | %.1f | %.1f | %s |\n", name, inMiB(medians[0]),
+			inMiB(medians[1]),
 			inMiB(medians[2]), inMiB(medians[3]), inMiB(peak), verdict)
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",

@@ -47,7 +47,8 @@ func (b *bench) live(ctx context.Context) error {
 	var targets []*liveTarget
 	for i, contestant := range []string{withNode, withBuiltin, withDetect, withSuricata} {
 		// To save time, only one node runs: the one with built-in detection, if it was selected.
-		if !b.has(contestant) || contestant == withSuricata && b.suricata == nil || contestant == withNode && b.has(withBuiltin) {
+		if !b.has(contestant) || contestant == withSuricata && b.suricata == nil ||
+			contestant == withNode && b.has(withBuiltin) {
 			continue
 		}
 		progress("live: starting %s", contestant)
@@ -67,7 +68,8 @@ func (b *bench) live(ctx context.Context) error {
 				return fmt.Errorf("%s: %w", target.name, err)
 			}
 			progress("live, round %d: %s: %.0f packets/s", round+1, target.name, best.packets)
-			target.rate, target.packets, target.mbits, target.limited = best.packets, append(target.packets, best.packets),
+			target.rate, target.packets, target.mbits, target.limited = best.packets,
+				append(target.packets, best.packets),
 				append(target.mbits, best.mbits), target.limited || limited
 		}
 	}

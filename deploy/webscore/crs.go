@@ -26,8 +26,8 @@ func newRuleSet() (ruleSet, error) {
 	return ruleSet{waf}, err
 }
 
-// evaluate runs the rule set on a request. It returns the IDs of the matching rules if the request would be blocked, and
-// nil otherwise.
+// evaluate runs the rule set on a request. It returns the IDs of the matching rules if the request would be blocked,
+// and nil otherwise.
 func (s ruleSet) evaluate(request string) (rules []int, err error) {
 	tx := s.waf.NewTransaction()
 	defer tx.Close()

@@ -261,7 +261,8 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 			keyBytes = u32(element[8:])
 			valueBytes = u32(element[12:])
 		}
-		if keyOffset+keyBytes+valueBytes > uint64(len(element)) || bytes.Compare(prevKey, element[keyOffset:keyOffset+keyBytes]) >= 0 {
+		if keyOffset+keyBytes+valueBytes > uint64(len(element)) ||
+			bytes.Compare(prevKey, element[keyOffset:keyOffset+keyBytes]) >= 0 {
 			return damagedErrorf("key %d of page %d is out of place", i, id)
 		}
 		prevKey = element[keyOffset : keyOffset+keyBytes]

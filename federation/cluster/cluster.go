@@ -27,10 +27,11 @@ type Cluster struct {
 	stopped  chan struct{}     // closed when raft has stopped; no more futures are resolved
 	failed   chan struct{}     // closed when storage has failed
 
-	raft         atomic.Pointer[raft.Raft]
-	lastDigest   atomic.Pointer[stateDigest] // state digest at the last mark entry (see compare.go); nil before the first
-	spaceLevel   atomic.Int32                // spaceOK, spaceLow or spaceCritical
-	lowSince     atomic.Int64                // when spaceLevel last left spaceOK, in Unix nanoseconds
+	raft atomic.Pointer[raft.Raft]
+	// state digest at the last mark entry (see compare.go); nil before the first
+	lastDigest   atomic.Pointer[stateDigest]
+	spaceLevel   atomic.Int32 // spaceOK, spaceLow or spaceCritical
+	lowSince     atomic.Int64 // when spaceLevel last left spaceOK, in Unix nanoseconds
 	counters     counters
 	inFlight     sync.WaitGroup // batches passed to raft or forwarded
 	proposerDone chan struct{}  // closed when proposeLoop has returned; inFlight then only decreases
@@ -219,7 +220,8 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
-		err = errors.New("its goroutine was ended") // stays set only if guardedStore calls runtime.Goexit inside NewRaft
+		// stays set only if guardedStore calls runtime.Goexit inside NewRaft
+		err = errors.New("its goroutine was ended")
 		defer close(done)
 		defer func() {
 			if p := recover(); p != nil {

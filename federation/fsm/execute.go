@@ -137,7 +137,8 @@ func applyCommand(tx *ledger.Tx, info tableInfo, c *ledger.Command) (value []byt
 		if p == nil {
 			return
 		}
-		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", info.name, c.Kind, c.Version, p, debug.Stack())
+		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", info.name, c.Kind, c.Version, p,
+			debug.Stack())
 		if _, isFault := p.(interface{ Addr() uintptr }); isFault {
 			err = fmt.Errorf("reading the state: %s", text)
 			return

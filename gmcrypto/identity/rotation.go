@@ -31,11 +31,13 @@ func Succeed(
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	if !template.NotBefore.After(root.NotBefore()) { // two rotations in a day, or a clock set back: keep the roots in order
+	// two rotations in a day, or a clock set back: keep the roots in order
+	if !template.NotBefore.After(root.NotBefore()) {
 		template.NotBefore = root.NotBefore().Add(time.Second)
 	}
 	template.MaxPathLen = pathLengthMax
-	template.AuthorityKeyId = root.x.SubjectKeyId // issuer and subject share a name, so only the key ID distinguishes them
+	// issuer and subject share a name, so only the key ID distinguishes them
+	template.AuthorityKeyId = root.x.SubjectKeyId
 	return sign(template, root.x.ToX509(), next, old)
 }
 

@@ -30,7 +30,8 @@ func (f *AuditFilter) Matches(entry *AuditLine) bool {
 				return strings.Contains(strings.ToLower(t), strings.ToLower(part))
 			})
 	}
-	return !entry.At.Before(f.Since) && (f.Until.IsZero() || entry.At.Before(f.Until)) && (f.Kind == 0 || f.Kind == entry.Kind) &&
+	return !entry.At.Before(f.Since) && (f.Until.IsZero() || entry.At.Before(f.Until)) &&
+		(f.Kind == 0 || f.Kind == entry.Kind) &&
 		(f.Site == "" || f.Site == entry.Site) &&
 		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) && contains(f.Actor, entry.Actor, entry.Name) &&
 		contains(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.What, entry.Refused)

@@ -52,13 +52,14 @@ func certificateRoutes(router *Router) {
 		Public:  true,
 		Summary: "Log in: the connection's SM2 certificate as the second factor",
 	}
-	handleSessionChange(router, login, func(ctx context.Context, in *Body[Ticket], caller *Caller) (string, LoginStep, error) {
-		if caller.Certificate == nil {
-			return "", LoginStep{}, noCertificateProblem()
-		}
-		result, err := users.AnswerCertificate(ctx, in.Body.Ticket, caller.Certificate, caller.From)
-		return result.Token, nextLoginStep(result), err
-	})
+	handleSessionChange(router, login,
+		func(ctx context.Context, in *Body[Ticket], caller *Caller) (string, LoginStep, error) {
+			if caller.Certificate == nil {
+				return "", LoginStep{}, noCertificateProblem()
+			}
+			result, err := users.AnswerCertificate(ctx, in.Body.Ticket, caller.Certificate, caller.From)
+			return result.Token, nextLoginStep(result), err
+		})
 	bind := Operation{
 		Method:          "POST",
 		Path:            RouteFactorCertificate,

@@ -215,7 +215,8 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 	if response.status == http.StatusOK {
 		tag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
 		response.header.Set("ETag", tag)
-		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"), ","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, tag) {
+		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"),
+			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, tag) {
 			response.status = http.StatusNotModified
 			response.Reset()
 		}

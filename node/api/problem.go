@@ -236,7 +236,8 @@ func LedgerProblem(err error) error {
 	}
 	var wireErr *wire.Error
 	// Other errors, including those about idempotency, are left for Router.Problem to convert.
-	if !errors.As(err, &wireErr) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) {
+	if !errors.As(err, &wireErr) || errors.Is(err, idempotency.ErrDone) ||
+		errors.Is(err, idempotency.ErrOutcomeUnknown) {
 		return err
 	}
 	if errors.Is(err, cluster.ErrLowSpace) {

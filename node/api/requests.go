@@ -223,7 +223,8 @@ func requestRoutes(router *Router) {
 		transition.o.Path = RouteRequest + "/" + transition.verb
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
-			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil && caller.Token != "" {
+			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil &&
+				caller.Token != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := router.loadRequest(ctx, in.Number)

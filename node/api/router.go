@@ -54,7 +54,8 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 		Log:      log,
 		attempts: attempts{byKey: map[string]*attempt{}},
 	}
-	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed, router.checkFields,
+	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
+		router.checkFields,
 		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
 	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
 		routes...) {

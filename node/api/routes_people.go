@@ -122,7 +122,8 @@ func loginRoutes(r *Router) {
 		Public:  true,
 		Summary: "Log in: name and password",
 	}, func(ctx context.Context, in *Body[Login], caller *Caller) (string, LoginStep, error) {
-		result, err := users.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, caller.From)
+		result, err := users.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer,
+			caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(r, Operation{
@@ -365,7 +366,8 @@ func sessionsOf(list []user.Session, currentID string) []Session {
 // requireRecentAuth is middleware that locks a session whose last authentication is too old for the call, so that the
 // person at the keyboard must authenticate again.
 func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
-	if caller := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && caller.Session != nil && caller.Session.Stale {
+	if caller := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && caller.Session != nil &&
+		caller.Session.Stale {
 		ro.Core.Users.Lock(caller.Session)
 		_, w := humago.Unwrap(ctx)
 		Refuse(w, Problemf(CodeLocked, "enter the password or a one-time code, and try again",
@@ -384,7 +386,9 @@ func passkeyRoutes(r *Router) {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 		Body   Ticket
 	}
-	challengeResponse := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), accountProblem(err) }
+	challengeResponse := func(c user.Challenge, err error) (Challenge, error) {
+		return Challenge(c), accountProblem(err)
+	}
 	Handle(r, "login", Operation{
 		Method:  "POST",
 		Path:    RouteLoginChallenge,
@@ -401,7 +405,8 @@ func passkeyRoutes(r *Router) {
 		Public:  true,
 		Summary: "Log in: a passkey as the second factor",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer], caller *Caller) (string, LoginStep, error) {
-		result, err := users.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), caller.From)
+		result, err := users.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential),
+			caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
 	Handle(r, "me", Operation{

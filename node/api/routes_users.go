@@ -56,7 +56,8 @@ func userRoutes(r *Router) {
 			}
 			add = users.AddSoleOfficer
 		}
-		a, password, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles,
+		a, password, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone},
+			u.Roles,
 			u.Until, u.Groups...)
 		if err != nil {
 			return FirstPassword{}, accountProblem(err)

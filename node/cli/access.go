@@ -107,7 +107,8 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 				if given[rule.Name] {
 					*rule.Value, changed = *flagValues[rule.Name], true
 				}
-				shown = append(shown, ruleName(f, rule.Name), f.Sprintf("%d (%d to %d)", *rule.Value, rule.Min, rule.Max))
+				shown = append(shown, ruleName(f, rule.Name),
+					f.Sprintf("%d (%d to %d)", *rule.Value, rule.Min, rule.Max))
 			}
 			if changed {
 				if err := c.SetLoginRules(ctx, rules); err != nil {

@@ -92,7 +92,8 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99),
 			r.SealingP99/r.QuietP99),
 		"new node",
-		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.NewNodeVotes), seconds(r.NewNodeHasAllSegments)),
+		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.NewNodeVotes),
+			seconds(r.NewNodeHasAllSegments)),
 	)
 }
 

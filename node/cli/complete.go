@@ -289,7 +289,8 @@ func childSites(ctx context.Context, c *api.Client, _ []string) (values []string
 func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	top, err := c.Topology(ctx)
 	// Walk the tree breadth first.
-	for queue := []api.TopologySite{top}; err == nil && len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+	for queue := []api.TopologySite{top}; err == nil &&
+		len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		values = append(values, queue[0].Site+"\t"+queue[0].Name)
 	}
 	return values, err

@@ -85,15 +85,16 @@ type setup struct {
 
 // setupResult is the output for --json.
 type setupResult struct {
-	Site        string         `json:"site"`
-	Node        string         `json:"node"`
-	Data        string         `json:"data"`
-	RecoveryKey string         `json:"recovery_key,omitempty"`
-	Started     string         `json:"started"` // how the node was started: "before" (already running), "systemd", "background" or "foreground"
-	PID         int            `json:"pid"`
-	Stop        string         `json:"stop"`
-	Console     string         `json:"console,omitempty"`
-	Accounts    []setupAccount `json:"accounts,omitempty"`
+	Site        string `json:"site"`
+	Node        string `json:"node"`
+	Data        string `json:"data"`
+	RecoveryKey string `json:"recovery_key,omitempty"`
+	// how the node was started: "before" (already running), "systemd", "background" or "foreground"
+	Started  string         `json:"started"`
+	PID      int            `json:"pid"`
+	Stop     string         `json:"stop"`
+	Console  string         `json:"console,omitempty"`
+	Accounts []setupAccount `json:"accounts,omitempty"`
 }
 
 type setupAccount struct {

@@ -230,12 +230,14 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	}
 	out = append(out, "events", line+messageSuffix(e, s.Error))
 	for _, class := range s.Classes {
-		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", class.Class,
+		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days",
+			class.Class,
 			class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Days)
 		if class.Lost > 0 {
 			line = e.Sprintf(
 				"%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
-				class.Class, class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Lost, class.Days)
+				class.Class, class.Taken, class.Stored, class.Waiting, class.Refused, class.Missed, class.Lost,
+				class.Days)
 		}
 		out = append(out, "stored", line+messageSuffix(e, class.Error)+messageSuffix(e, class.Loss))
 	}

@@ -612,7 +612,11 @@ func sourceKeys() []key[Capture] {
 			check: checkNotEmpty,
 			file:  true,
 		},
-		{path: "speed", doc: "1 = as captured, 0 = as fast as possible", ptr: func(capture *Capture) any { return &capture.Speed }},
+		{
+			path: "speed",
+			doc:  "1 = as captured, 0 = as fast as possible",
+			ptr:  func(capture *Capture) any { return &capture.Speed },
+		},
 		{path: "repeat", doc: "passes over the file", ptr: func(capture *Capture) any { return &capture.Repeat }},
 		{
 			path:  "interface",
@@ -631,7 +635,11 @@ func sourceKeys() []key[Capture] {
 			doc:  "rings and goroutines that share the interface; 0 = limits.workers",
 			ptr:  func(capture *Capture) any { return &capture.Workers },
 		},
-		{path: "snaplen", doc: "bytes kept of a frame; 0 = default", ptr: func(capture *Capture) any { return &capture.SnapLen }},
+		{
+			path: "snaplen",
+			doc:  "bytes kept of a frame; 0 = default",
+			ptr:  func(capture *Capture) any { return &capture.SnapLen },
+		},
 		{
 			path: "ring",
 			doc:  "memory shared with the kernel, for each worker; 0 = default",

@@ -265,7 +265,8 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	}
 	path := prefix + s.Value
 	if s.Value == externalNetPath {
-		path += " (in one line)" // a separate entry in seen, so that the dotted key and the nested key are not duplicates
+		// a separate entry in seen, so that the dotted key and the nested key are not duplicates
+		path += " (in one line)"
 	}
 	if line, again := r.seen[path]; again {
 		r.add(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")

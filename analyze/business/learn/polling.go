@@ -41,7 +41,8 @@ type Poll struct {
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	Counted   bool // the requests stay in the statistics: they may return data or look like other requests, so a person must decide
+	// the requests stay in the statistics: they may return data or look like other requests, so a person must decide
+	Counted bool
 }
 
 // Pattern returns the request in the syntax of a description.
@@ -90,8 +91,10 @@ func significantParameters(a *business.Act) (list []string) {
 			value = name
 		}
 		n, _ := strconv.ParseInt(value, 10, 64) // a non-number gives 0, which is not a current timestamp
-		isCurrentTime := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour || time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
-		buster := isCurrentTime || fraction.MatchString(value) || cacheBuster.MatchString(name) && !wordValue.MatchString(value)
+		isCurrentTime := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour ||
+			time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
+		buster := isCurrentTime || fraction.MatchString(value) ||
+			cacheBuster.MatchString(name) && !wordValue.MatchString(value)
 		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
 			list = append(list, strings.Clone(p[:min(len(p), 100)]))
 		}
@@ -204,7 +207,8 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	// Polling needs enough regular windows, on more than one day unless the sample is short. The regular clients must
 	// be a majority of those with a full window, and at least a quarter of all clients. Varied targets also need three
 	// regular clients.
-	if windows < windowsMin || 2*len(periods) <= evaluatedClients || 4*len(periods) < len(s.clients) || !l.isUsual(s.days) ||
+	if windows < windowsMin || 2*len(periods) <= evaluatedClients || 4*len(periods) < len(s.clients) ||
+		!l.isUsual(s.days) ||
 		varied && len(periods) < 3 {
 		return p, false
 	}

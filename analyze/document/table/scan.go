@@ -355,7 +355,9 @@ func (sc *scan) checkMapping() error {
 	var errs []error
 	for heading := range sc.Mapping {
 		key := text.Heading(heading)
-		if !slices.ContainsFunc(sc.summary.Columns, func(column Column) bool { return text.Heading(column.Heading) == key }) {
+		if !slices.ContainsFunc(sc.summary.Columns, func(column Column) bool {
+			return text.Heading(column.Heading) == key
+		}) {
 			errs = append(errs, fmt.Errorf("the mapping names the column %.60q, which the file does not have", heading))
 		}
 	}

@@ -101,7 +101,9 @@ func (s *Summary) recordSkip(sheet string, r record, code string) {
 // addColumn adds a column unless it is already listed, and returns its index. It returns -1 if the list is full.
 func (s *Summary) addColumn(heading, field string) int {
 	c := Column{Heading: heading, Field: field}
-	at := slices.IndexFunc(s.Columns, func(column Column) bool { return column.Heading == c.Heading && column.Field == c.Field })
+	at := slices.IndexFunc(s.Columns, func(column Column) bool {
+		return column.Heading == c.Heading && column.Field == c.Field
+	})
 	if at < 0 && len(s.Columns) < ColumnsMax {
 		at, s.Columns = len(s.Columns), append(s.Columns, c)
 	}

@@ -200,7 +200,8 @@ func (w *workbook) format(style int) numberFormat {
 		return f
 	}
 	id := *styles.CellXfs.Xf[style].NumFmtID
-	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58 // built-in date formats, from ECMA-376 part 1, 18.8.30
+	// built-in date formats, from ECMA-376 part 1, 18.8.30
+	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
 			code := literal.ReplaceAllString(custom.FormatCode, "")

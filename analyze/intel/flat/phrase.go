@@ -113,7 +113,8 @@ func (r *phraseReader) readWord(text string) {
 
 // readValue sorts a value into the accepted, bystander or unsure list, according to its label and the value before it.
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
-	first, continues := !r.seenValue, r.words == "" && r.bracketDepth == 0 && (r.joined || sameFamily(r.last, values[0]))
+	first, continues := !r.seenValue, r.words == "" && r.bracketDepth == 0 &&
+		(r.joined || sameFamily(r.last, values[0]))
 	switch {
 	case valueLabel.role == bystander,
 		first && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):

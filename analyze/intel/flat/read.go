@@ -273,7 +273,8 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	l = r.labels.of(word)
 	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
-	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "": // unsupported kinds: file name (文件名), path (路径), registry (注册表), vulnerability ID (漏洞编号)
+	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
+		// unsupported kinds: file name (文件名), path (路径), registry (注册表), vulnerability ID (漏洞编号)
 		r.skip("value", notValid, word+" "+text)
 		return l, "", false
 	}

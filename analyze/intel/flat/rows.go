@@ -82,7 +82,8 @@ func (r *Reader) valueColumn(text []byte) int {
 		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil
 	})
 	switch {
-	case values == nil, values[0].Kind == threat.URL && (hasSingleCell || count == 1): // a URL may have commas of its own
+	case values == nil, values[0].Kind == threat.URL && (hasSingleCell || count == 1):
+		// a URL may have commas of its own
 		return -1
 	case allValues && (uneven || count == 1 || len(first) > 2),
 		strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):

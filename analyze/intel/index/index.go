@@ -121,7 +121,8 @@ type Index struct {
 	places  []Place // the place of each table's first row
 	first   []int   // by source: the index of its first table in starts and places
 
-	overruled, shared bitset // by row number: the row's source has a later claim about its value; another source has a claim about it
+	// by row number: the row's source has a later claim about its value; another source has a claim about it
+	overruled, shared bitset
 	counts            [intel.Kinds]int
 	lengths           map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
 }

@@ -206,7 +206,8 @@ func (c *compiler) qualified(q Qualified) binder {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
 		return func(t *Trail, free set, then func(set) bool) bool {
-			return repeat(t, operand, int(number), t.filter(free, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
+			return repeat(t, operand, int(number),
+				t.filter(free, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
 		}
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
@@ -214,7 +215,8 @@ func (c *compiler) qualified(q Qualified) binder {
 			// Try each observation as the start of the time window.
 			for ; free != 0; free &= free - 1 {
 				from := t.seen[bits.TrailingZeros64(free)].at
-				if operand(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }), then) {
+				if operand(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }),
+					then) {
 					return true
 				}
 			}
@@ -225,7 +227,8 @@ func (c *compiler) qualified(q Qualified) binder {
 	stop, badStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, badStart, badStop)
 	return func(t *Trail, free set, then func(set) bool) bool {
-		return operand(t, t.filter(free, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }), then)
+		return operand(t, t.filter(free, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }),
+			then)
 	}
 }
 

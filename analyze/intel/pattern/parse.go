@@ -23,8 +23,17 @@ var (
 
 // operators maps each operator to the kinds of literal allowed on its right.
 var operators = map[string][]Kind{
-	"=": anyKind, "!=": anyKind, "IN": anyKind, "<": orderedKinds, "<=": orderedKinds, ">": orderedKinds, ">=": orderedKinds,
-	"LIKE": {String}, "MATCHES": {String}, "ISSUBSET": {String}, "ISSUPERSET": {String},
+	"=":          anyKind,
+	"!=":         anyKind,
+	"IN":         anyKind,
+	"<":          orderedKinds,
+	"<=":         orderedKinds,
+	">":          orderedKinds,
+	">=":         orderedKinds,
+	"LIKE":       {String},
+	"MATCHES":    {String},
+	"ISSUBSET":   {String},
+	"ISSUPERSET": {String},
 }
 
 var operatorAliases = map[string]string{"==": "=", "<>": "!="}

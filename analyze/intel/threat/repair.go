@@ -80,7 +80,8 @@ func foldValue(value string) string {
 	}
 	path := ""
 	isNameChar := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || unicode.Is(unicode.Han, r) }
-	if at := strings.IndexByte(value[hostStart:], '/'); at >= 0 && strings.ContainsFunc(value[hostStart+at:], isNameChar) {
+	if at := strings.IndexByte(value[hostStart:],
+		'/'); at >= 0 && strings.ContainsFunc(value[hostStart+at:], isNameChar) {
 		value, path = value[:hostStart+at], value[hostStart+at:]
 	}
 	return strings.ReplaceAll(document.Fold(value), "。", ".") + path

@@ -136,7 +136,8 @@ func (co *Correlation) parseCondition(n *node) error {
 		return n.errorf("correlation has no condition")
 	}
 	if condition.kind != kindMap {
-		return condition.errorf("correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", co.Type)
+		return condition.errorf(
+			"correlation: a condition over the rules' names is not known here; %s wants numbers: gte, gt, …", co.Type)
 	}
 	for _, e := range condition.keys {
 		order, isBound := boundOperators[e.key]

@@ -26,10 +26,12 @@ const (
 
 // modifierGroups maps each modifier of the specification to its group.
 var modifierGroups = map[string]modifierGroup{
-	"all": groupAll, "neq": groupNeq, "cased": groupCased, "contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
+	"all": groupAll, "neq": groupNeq, "cased": groupCased,
+	"contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
 	"re": groupRegex, "i": groupFlag, "m": groupFlag, "s": groupFlag, "cidr": groupNetwork, "exists": groupExists,
 	"lt": groupOrder, "lte": groupOrder, "gt": groupOrder, "gte": groupOrder,
-	"minute": groupTimePart, "hour": groupTimePart, "day": groupTimePart, "week": groupTimePart, "month": groupTimePart, "year": groupTimePart,
+	"minute": groupTimePart, "hour": groupTimePart, "day": groupTimePart,
+	"week": groupTimePart, "month": groupTimePart, "year": groupTimePart,
 	"fieldref": groupFieldRef, "windash": groupDash, "base64": groupEncode, "base64offset": groupEncode,
 	"wide": groupEncode, "utf16": groupEncode, "utf16le": groupEncode, "utf16be": groupEncode, "expand": groupExpand,
 }

@@ -155,19 +155,27 @@ func enip() Protocol {
 			enipNumber("enip.capabilities", math.MaxUint16, nil, func(p *enipproto.PDU) (uint64, bool) {
 				return uint64(p.Capabilities), p.HasService
 			}),
-			enipIdentity("enip.revision", math.MaxUint16, func(identity *enipproto.Identity) uint64 { return uint64(identity.Revision) }),
+			enipIdentity("enip.revision", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Revision)
+			}),
 			enipIdentity("enip.identity_status", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.Status)
 			}),
-			enipIdentity("enip.state", math.MaxUint8, func(identity *enipproto.Identity) uint64 { return uint64(identity.State) }),
-			enipIdentity("enip.serial", math.MaxUint32, func(identity *enipproto.Identity) uint64 { return uint64(identity.Serial) }),
+			enipIdentity("enip.state", math.MaxUint8, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.State)
+			}),
+			enipIdentity("enip.serial", math.MaxUint32, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Serial)
+			}),
 			enipIdentity("enip.product_code", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.ProductCode)
 			}),
 			enipIdentity("enip.device_type", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
 				return uint64(identity.DeviceType)
 			}),
-			enipIdentity("enip.vendor_id", math.MaxUint16, func(identity *enipproto.Identity) uint64 { return uint64(identity.Vendor) }),
+			enipIdentity("enip.vendor_id", math.MaxUint16, func(identity *enipproto.Identity) uint64 {
+				return uint64(identity.Vendor)
+			}),
 			enipCIP("enip.cip_attribute", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Attributes }),
 			enipCIP("enip.cip_instance", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Instances }),
 			enipCIP("enip.cip_class", math.MaxUint32, func(m *enipproto.CIP) []uint32 { return m.Classes }),

@@ -101,7 +101,13 @@ func ftp() Protocol {
 		}},
 		Tests: []Test{
 			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: parseFTPMode},
-			{Names: []string{"ftp.reply_received"}, Dirs: ToClient, Need: done, Value: ValueNeeded, Parse: parseFTPReplyReceived},
+			{
+				Names: []string{"ftp.reply_received"},
+				Dirs:  ToClient,
+				Need:  done,
+				Value: ValueNeeded,
+				Parse: parseFTPReplyReceived,
+			},
 			{
 				Names: []string{"ftpbounce"},
 				Dirs:  ToServer,

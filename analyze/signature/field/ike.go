@@ -80,8 +80,12 @@ func ike() Protocol {
 	return Protocol{
 		App: flow.AppIKE,
 		Buffers: []Buffer{
-			singleBuffer("ike.init_spi", ToServer, func(t *ikeproto.Transaction) []byte { return []byte(t.InitiatorSPI()) }),
-			singleBuffer("ike.resp_spi", ToClient, func(t *ikeproto.Transaction) []byte { return []byte(t.ResponderSPI()) }),
+			singleBuffer("ike.init_spi", ToServer, func(t *ikeproto.Transaction) []byte {
+				return []byte(t.InitiatorSPI())
+			}),
+			singleBuffer("ike.resp_spi", ToClient, func(t *ikeproto.Transaction) []byte {
+				return []byte(t.ResponderSPI())
+			}),
 			singleBuffer("ike.key_exchange_payload", Both, func(t *ikeproto.Transaction) []byte { return t.Key }),
 			singleBuffer("ike.nonce_payload", Both, func(t *ikeproto.Transaction) []byte { return t.Nonce }),
 			{

@@ -166,7 +166,9 @@ func mqtt() Protocol {
 			connectBuffer("mqtt.connect.willtopic", func(c *mqttproto.Opening) []byte { return c.WillTopic }),
 			connectBuffer("mqtt.connect.willmessage", func(c *mqttproto.Opening) []byte { return c.WillMessage }),
 			connectBuffer("mqtt.connect.protocol_string", func(c *mqttproto.Opening) []byte { return c.Protocol }),
-			mqttBytes("mqtt.publish.message", mqttproto.Publish, func(msg *mqttproto.Message) []byte { return msg.Payload }),
+			mqttBytes("mqtt.publish.message", mqttproto.Publish, func(msg *mqttproto.Message) []byte {
+				return msg.Payload
+			}),
 			mqttTopics("mqtt.publish.topic", mqttproto.Publish),
 			mqttTopics("mqtt.subscribe.topic", mqttproto.Subscribe),
 			mqttTopics("mqtt.unsubscribe.topic", mqttproto.Unsubscribe),
@@ -196,9 +198,10 @@ func mqtt() Protocol {
 			},
 		},
 		Tests: []Test{
-			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1}, func(msg *mqttproto.Message) (uint64, bool) {
-				return uint64(msg.Flags), true
-			}),
+			mqttFlags("mqtt.flags", map[string]uint64{"dup": 8, "retain": 1},
+				func(msg *mqttproto.Message) (uint64, bool) {
+					return uint64(msg.Flags), true
+				}),
 			mqttFlags("mqtt.connect.flags", map[string]uint64{
 				"username":      mqttproto.FlagUsername,
 				"password":      mqttproto.FlagPassword,

@@ -45,7 +45,9 @@ func smtp() Protocol {
 		App: flow.AppSMTP,
 		Buffers: append([]Buffer{
 			singleBuffer("smtp.helo", smtpproto.Greeted, func(t *smtpproto.Transaction) []byte { return t.Helo }),
-			singleBuffer("smtp.mail_from", smtpproto.Envelope, func(t *smtpproto.Transaction) []byte { return t.MailFrom }),
+			singleBuffer("smtp.mail_from", smtpproto.Envelope, func(t *smtpproto.Transaction) []byte {
+				return t.MailFrom
+			}),
 			smtpLines("smtp.rcpt_to", ToServer, func(t *smtpproto.Transaction) [][]byte { return t.RcptTo }),
 		},
 			emailBuffers(ToServer, Need{smtpproto.InBody, 0}, Need{smtpproto.Done, 0}, false,

@@ -59,7 +59,9 @@ func tlsStages() Stages {
 	sentHello := func(v *View) bool { return !tlsSilent(v) }
 	encrypted := func(v *View) bool { return tlsOf(v).Encrypted[v.Dir] }
 	// A side that is already complete passed the certificate stage only if it sent a chain or began to encrypt.
-	passedCertificate := func(v *View) bool { return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v) }
+	passedCertificate := func(v *View) bool {
+		return !v.Tx.Complete(v.Dir) || len(tlsOf(v).Chain[v.Dir]) > 0 || encrypted(v)
+	}
 	return Stages{
 		flow.ToServer: {
 			{Name: "client_in_progress"},

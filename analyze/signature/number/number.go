@@ -29,8 +29,9 @@ const (
 
 // Condition is one test of an unsigned number.
 type Condition struct {
-	mode   mode
-	lo, hi uint64 // the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
+	mode mode
+	// the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
+	lo, hi uint64
 	closed uint64 // 1 if a range includes its ends
 }
 

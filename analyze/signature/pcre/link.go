@@ -16,12 +16,14 @@ func (c *compiler) link() {
 		cmd.contextual = cmd.do == doBackref || cmd.do == doIfGroup || cmd.do == doBehindEnd
 		c.addEdge(cmd.x)
 		c.addEdge(cmd.y)
-		if cmd.do == doSpan || cmd.do == doAtomic { // These reach their successor from many positions, so a second edge makes it a join.
+		// These reach their successor from many positions, so a second edge makes it a join.
+		if cmd.do == doSpan || cmd.do == doAtomic {
 			c.addEdge(cmd.x)
 		}
 	}
 	firstSets := make([]firstSet, len(c.list))
-	for changed := true; changed; { // Iterate to a fixed point. Code is emitted back to front, so only loops need another pass.
+	// Iterate to a fixed point. Code is emitted back to front, so only loops need another pass.
+	for changed := true; changed; {
 		changed = false
 		for i := range c.list {
 			cmd := &c.list[i]
@@ -30,7 +32,8 @@ func (c *compiler) link() {
 			}
 			subSearchContextual := (cmd.do == doAtomic || cmd.do == doLookAhead) && c.list[cmd.n].contextual
 			if !cmd.contextual &&
-				(subSearchContextual || cmd.x != noPos && c.list[cmd.x].contextual || cmd.y != noPos && c.list[cmd.y].contextual) {
+				(subSearchContextual || cmd.x != noPos && c.list[cmd.x].contextual ||
+					cmd.y != noPos && c.list[cmd.y].contextual) {
 				cmd.contextual, changed = true, true
 			}
 		}

@@ -100,7 +100,8 @@ func (p *program) build(n *node, next uint16) uint16 {
 		p.exact = false
 		return next
 	case kindEndLF:
-		if next != 0 { // Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
+		// Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
+		if next != 0 {
 			p.exact, p.lines = false, true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
 		}

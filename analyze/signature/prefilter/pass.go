@@ -76,7 +76,8 @@ func buildPass(s step) pass {
 	needles := p.merge(s.patterns)
 	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]window, 0, s.stride*len(needles))
-	order := make([]uint64, 0, s.stride*len(needles)) // the folded window in the upper 32 bits, its index in windows in the lower
+	// the folded window in the upper 32 bits, its index in windows in the lower
+	order := make([]uint64, 0, s.stride*len(needles))
 	// Long patterns have the most freedom: place the short ones first, so that the others can avoid their windows.
 	for _, n := range byLength(needles) {
 		lower := needles[n].lower

@@ -38,7 +38,8 @@ func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 // affect the result.
 func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
 	for done := 0; done < blocks; done += vector.BlocksMax {
-		for hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks); hitBlocks != 0; {
+		for hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax),
+			&h.blocks); hitBlocks != 0; {
 			block := bits.LeadingZeros64(hitBlocks) & 63
 			hitBlocks &^= 1 << (63 - block)
 			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {

@@ -93,7 +93,9 @@ func readELF(p *Part) error {
 // carve opens the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
 // installer's tail. Later ones become its parts.
 func (p *Part) carve(b []byte) {
-	if p.Depth >= depthMax/2 { // Stop before a long chain of embedded files counts as a bomb. The text of the outermost one already holds their words.
+	// Stop before a long chain of embedded files counts as a bomb. The text of the outermost one already holds their
+	// words.
+	if p.Depth >= depthMax/2 {
 		return
 	}
 	for at := range b {

@@ -25,7 +25,8 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 		opening = "<cnnvd_items>"
 	}
 	for entry := range strings.SplitSeq(text, opening) {
-		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok { // drop the PAV element, whose inner tags could be mistaken for the entry's
+		// drop the PAV element, whose inner tags could be mistaken for the entry's
+		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok {
 			_, after, _ := strings.Cut(rest[max(0, strings.LastIndex(rest, "</PAV>")):], "</PAV>")
 			entry = before + after
 			losses.Add("PAV", document.NotRead, "")

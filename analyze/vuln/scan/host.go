@@ -54,7 +54,8 @@ func isHostName(s string) bool {
 			return false
 		}
 	}
-	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan) // reject a mixed last label, as in a.gov.cn门户
+	// reject a mixed last label, as in a.gov.cn门户
+	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan)
 }
 
 func isASCII(c rune) bool { return c <= unicode.MaxASCII }

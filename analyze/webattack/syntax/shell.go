@@ -120,7 +120,8 @@ func (c *Checker) findChainedCommand() Hit {
 		if call.traits == 0 {
 			// these arguments are hostile with any program
 			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
-				containsAny(window(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh", " /bin/bash") {
+				containsAny(window(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
+					" /bin/bash") {
 				return Hit{Form: formChained, At: from}
 			}
 			continue
@@ -158,7 +159,8 @@ func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 		(call.hasCommandArgs || bare && (call.traits&distinctiveName != 0 || call.disguised || call.name == "id")):
 	case call.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
 	case call.hasCommandArgs &&
-		(call.disguised && !strings.HasPrefix(call.name, "/") || strings.HasPrefix(call.rest, " /c ") || call.runsInterpreter()):
+		(call.disguised && !strings.HasPrefix(call.name, "/") || strings.HasPrefix(call.rest, " /c ") ||
+			call.runsInterpreter()):
 	default:
 		return Hit{}, call.hasCommandArgs && isNameIn(c.Name, freeTextParams)
 	}
@@ -359,7 +361,8 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 			byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
 	case byteAt(args, 0) == '/':
 		return end > 1 || after == ""
-	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%", "%systemroot%",
+	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
+		"%systemroot%",
 		"http://", "https://", "ftp://"):
 		return s.traits != takesAnyWord || args[0] != 'h'
 	case programs[word]&distinctiveName != 0 && noWordFollows,
@@ -373,10 +376,12 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		return noWordFollows
 	case s.traits&takesAnyWord != 0:
 		return containsAny(window(args, 0, 200), ">/", "> /") ||
-			containsAny(window(args, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") && (quoted || noWordFollows) ||
+			containsAny(window(args, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") &&
+				(quoted || noWordFollows) ||
 			args != "" && args[0] == '$' && isLetter(byteAt(args, 1))
 	case strings.HasPrefix(s.name, "net"):
-		return noWordFollows && (word == "user" || word == "localgroup" || word == "view") || strings.Contains(after, "/add")
+		return noWordFollows && (word == "user" || word == "localgroup" || word == "view") ||
+			strings.Contains(after, "/add")
 	case s.name == "ps" || s.name == "ip" || s.name == "reg" || s.name == "wmic":
 		return word == "aux" || word == "addr" && noWordFollows || word == "query" && strings.HasPrefix(after, "hk") ||
 			s.name == "wmic"

@@ -102,7 +102,8 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 	switch {
 	case h.found():
 		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (lone || word == "union")
-	case features&featureSubquery != 0 && (numericContext || first == '(' || features&featureCall != 0 && features&featureCompare != 0):
+	case features&featureSubquery != 0 &&
+		(numericContext || first == '(' || features&featureCall != 0 && features&featureCompare != 0):
 		h.Form = formSubquery
 	case features&featureServerInfo != 0 &&
 		(numericContext && !lone || features&(featureCall|featureLogic) != 0 && features&featureCompare != 0 ||
@@ -153,15 +154,18 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case features&(featureLogic|featureSymbolicLogic) != 0 &&
 		(features&(featureCompare|featureCall|featureServerInfo) != 0 || truncated || p.constant && len(rest) <= 9):
 		h.Form = formCondition
-	case features&featureServerInfo != 0 || features&featureCall != 0 && (p.unclosed || truncated) && features&featureExtendsList == 0:
+	case features&featureServerInfo != 0 ||
+		features&featureCall != 0 && (p.unclosed || truncated) && features&featureExtendsList == 0:
 		h.Form = formCondition
 	case features&featureOrder != 0:
 		h.Form = formOrder
 	// A comparison of constants without a logical operator, as in '='.
-	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) && !containsAny(lead, " ", "="):
+	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) &&
+		!containsAny(lead, " ", "="):
 		h.Form = formCondition
 	case truncated &&
-		(!containsAny(lead, " ", "=", "(", ":", "{", "[") || features&featureClosesParen != 0 && features&featureExtendsList != 0):
+		(!containsAny(lead, " ", "=", "(", ":", "{", "[") ||
+			features&featureClosesParen != 0 && features&featureExtendsList != 0):
 		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.

@@ -24,7 +24,8 @@ const (
 	featureOrder                                 // order by a number, group by, having
 	featureClosesParen                           // closes a parenthesis that the application opened
 	featureExtendsList                           // continues a list that the application began
-	featureLiteral                               // has something other than bare words, such as a literal, a call or a list
+	// has something other than bare words, such as a literal, a call or a list
+	featureLiteral
 )
 
 const sqlDepthMax = 64

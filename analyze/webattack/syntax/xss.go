@@ -333,7 +333,8 @@ func (c *Checker) checkScriptBreakout() Hit {
 		}
 		// A case that does not continue is a hit.
 		switch next := byteAt(s, end); {
-		case next == '[' && breaksOutOfString && (path == "top" || path == "window" || path == "self" || path == "this"):
+		case next == '[' && breaksOutOfString &&
+			(path == "top" || path == "window" || path == "self" || path == "this"):
 		case next == '=' && breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror"):
 		case next != '(' && next != '`' || !payloadFuncs[name] || len(s) < end+2:
 			continue

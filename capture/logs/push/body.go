@@ -228,7 +228,9 @@ func (b *body) readObject() ([]byte, error) {
 		}
 		// Stop at the end of the input, or before a line that starts with a brace. Such a brace belongs to this object
 		// only where a value may follow: after a colon, a comma or an opening bracket.
-		if err != nil || c == '\n' && (inString || lastNonSpace != ':' && lastNonSpace != ',' && lastNonSpace != '[') && b.atBrace() {
+		if err != nil ||
+			c == '\n' && (inString || lastNonSpace != ':' && lastNonSpace != ',' && lastNonSpace != '[') &&
+				b.atBrace() {
 			break // the JSON parser will report the error
 		}
 		tooLong = len(b.docBuf) == documentMax

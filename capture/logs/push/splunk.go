@@ -29,7 +29,9 @@ func readSplunk(req *request) error {
 			req.countMalformed("HEC", doc)
 			continue
 		}
-		if _, err := req.tryStageEvent(doc, func(e *event.Event) error { return req.fillFromEnvelope(e, v) }); err != nil {
+		if _, err := req.tryStageEvent(doc, func(e *event.Event) error {
+			return req.fillFromEnvelope(e, v)
+		}); err != nil {
 			return err
 		}
 	}

@@ -115,7 +115,8 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 	if verifyErr := part.verify(s.file); verifyErr != nil {
 		return verifyErr
 	}
-	if part.Length == 0 && current.Length > 0 && !s.draining || part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
+	if part.Length == 0 && current.Length > 0 && !s.draining ||
+		part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
 		return errReplaced // an empty file may have become anything, such as a copy
 	}
 	if err != nil && part.Offset == 0 {

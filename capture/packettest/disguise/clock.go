@@ -44,7 +44,9 @@ func timestampScripts() []script {
 			attack),
 		script{"ts-twice", func(sb *sessionBuilder) {
 			sb.useTimestamps = true
-			requestScript("", func(sb *sessionBuilder) { sb.send(toServer, seg{data: Attack, opts: tsOption(0)}) }).run(sb)
+			requestScript("", func(sb *sessionBuilder) {
+				sb.send(toServer, seg{data: Attack, opts: tsOption(0)})
+			}).run(sb)
 		}})
 	for _, at := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
 		list = append(list, script{

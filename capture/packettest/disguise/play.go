@@ -56,7 +56,12 @@ type sessionBuilder struct {
 
 func newSessionBuilder(number int, v6 bool) *sessionBuilder {
 	hi, lo := byte(number>>8), byte(number)
-	sb := &sessionBuilder{capture: packettest.NewCapture(), number: number, isn: [2]uint32{1000, 500_000}, clock: 100_000}
+	sb := &sessionBuilder{
+		capture: packettest.NewCapture(),
+		number:  number,
+		isn:     [2]uint32{1000, 500_000},
+		clock:   100_000,
+	}
 	sb.addr = [2]netip.AddrPort{
 		netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, hi, lo}), 40000),
 		netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 168, 2, 80}), 80),

@@ -317,7 +317,10 @@ func portReuseScripts() []script {
 		"reuse-evil-first",
 		func(sb *sessionBuilder) { sb.exchange(Attack); sb.reconnect(900_000); sb.exchange(Attack) },
 	},
-		script{"reuse-syn-only-first", func(sb *sessionBuilder) { sb.syn(); sb.reconnect(900_000); sb.exchange(Attack) }},
+		script{
+			"reuse-syn-only-first",
+			func(sb *sessionBuilder) { sb.syn(); sb.reconnect(900_000); sb.exchange(Attack) },
+		},
 		script{"reuse-refused-first", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.send(toClient, seg{at: -int(sb.isn[1]) - 1, flags: rst | ack})

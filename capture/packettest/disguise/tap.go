@@ -124,7 +124,8 @@ func partialCaptureCases(number int) []Case {
 			c := *sb.capture
 			c.Frames = nil
 			for i, f := range sb.capture.Frames {
-				if want(i, f.Data[26] == 10) { // byte 26 begins the source address, and only the client is in 10.0.0.0/8
+				// byte 26 begins the source address, and only the client is in 10.0.0.0/8
+				if want(i, f.Data[26] == 10) {
 					c.Frames = append(c.Frames, f)
 				}
 			}

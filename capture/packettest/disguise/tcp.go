@@ -44,7 +44,8 @@ func segmentationScripts() []script {
 	// after the attack, to the attack itself, and to junk that overlaps the middle third, in order or queued.
 	addVariants := func(name string, change func(s *seg)) {
 		alteredHarmless := with(harmless, change)
-		list = append(list, segmentScript(name+"-decoy", alteredHarmless, attack), segmentScript(name+"-decoy-last", attack, alteredHarmless),
+		list = append(list, segmentScript(name+"-decoy", alteredHarmless, attack),
+			segmentScript(name+"-decoy-last", attack, alteredHarmless),
 			segmentScript(name, with(attack, change)))
 		alteredJunk := with(junk(4, 16, "x"), change)
 		list = append(list, segmentScript(name+"-decoy-mid", thirds[0], alteredJunk, thirds[1], thirds[2]),

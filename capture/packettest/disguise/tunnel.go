@@ -215,7 +215,10 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		})},
 		{"gtp-u", ip(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
 		{"gtp-u-sequence", ip(func(b []byte) []byte { return sb.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
-		{"gtp-u-extension", ip(func(b []byte) []byte { return sb.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) })},
+		{
+			"gtp-u-extension",
+			ip(func(b []byte) []byte { return sb.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) }),
+		},
 		{"4in4", ip(func(b []byte) []byte { return sb.outerIP(4, b) })},
 		{"4in6", over6(4)},
 		{"4in4in4", ip(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},

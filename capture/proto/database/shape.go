@@ -68,5 +68,6 @@ func isAlwaysTrue(condition []token) bool {
 		condition = condition[:i]
 	}
 	return len(condition) == 1 && condition[0].upper == "TRUE" ||
-		len(condition) == 3 && string(condition[1].body) == "=" && condition[0].kind == condition[2].kind && bytes.Equal(condition[0].body, condition[2].body)
+		len(condition) == 3 && string(condition[1].body) == "=" && condition[0].kind == condition[2].kind &&
+			bytes.Equal(condition[0].body, condition[2].body)
 }

@@ -22,7 +22,8 @@ func isPlausibleDatagram(b []byte) bool {
 	}
 	order, _ := byteOrder(b[4])
 	bodyLen := int(order.Uint16(b[74:]))
-	return bodyLen == len(b)-datagramBytes || b[78] != 0 && bodyLen < len(b)-datagramBytes // an authentication trailer may follow
+	// an authentication trailer may follow
+	return bodyLen == len(b)-datagramBytes || b[78] != 0 && bodyLen < len(b)-datagramBytes
 }
 
 // parseDatagram parses one connectionless PDU.

@@ -313,7 +313,8 @@ func isPlausible(b []byte, strict bool) bool {
 	authorities := int(binary.BigEndian.Uint16(b[8:]))
 	additionals := int(binary.BigEndian.Uint16(b[10:]))
 	declared := answers + authorities + additionals
-	if !strict && questions == 1 && declared == 1 { // lenient servers answer a query whose single extra record is missing
+	// lenient servers answer a query whose single extra record is missing
+	if !strict && questions == 1 && declared == 1 {
 		declared = 0
 	}
 	// A question takes at least 5 bytes, and a record at least 11.

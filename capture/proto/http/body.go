@@ -58,7 +58,8 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 			bo.release()
 			return
 		}
-		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, shared.limits.DecodedBytesMax, &shared.pool),
+		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, shared.limits.DecodedBytesMax,
+			&shared.pool),
 			bo.sinkForLayer(bo.numDecoders)
 		bo.numDecoders++
 	}

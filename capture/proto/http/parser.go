@@ -83,7 +83,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	if done == len(b) && (h.stage == atTrailing || h.stage == atProtocol) { // The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
+	// The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
+	if done == len(b) && (h.stage == atTrailing || h.stage == atProtocol) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}

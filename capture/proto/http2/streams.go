@@ -61,7 +61,8 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 		return true // a DNS message
 	}
 	for dir := range p.half {
-		if h := &p.half[dir]; h.dataStream != nil && h.dataStream.tx == t || h.blockStream != nil && h.blockStream.tx == t {
+		if h := &p.half[dir]; h.dataStream != nil && h.dataStream.tx == t ||
+			h.blockStream != nil && h.blockStream.tx == t {
 			return false
 		}
 	}
@@ -112,7 +113,8 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 	h := &p.half[dir]
 	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
 	// promised stream, so its ID is not compared.
-	if h.blockOpen && (kind != FrameContinuation || h.blockStream == nil || id != h.blockStream.tx.Stream && !h.pushed) {
+	if h.blockOpen &&
+		(kind != FrameContinuation || h.blockStream == nil || id != h.blockStream.tx.Stream && !h.pushed) {
 		h.blockStream.tx.Anomaly("invalid_frame_header")
 		p.endBlock(c, dir)
 	}

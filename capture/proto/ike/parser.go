@@ -84,7 +84,8 @@ func (t *Transaction) checkProposal(p Proposal) {
 		for _, a := range list {
 			t.checkTransform(a)
 			hasGroup = hasGroup || a.Name == "alg_dh"
-			hasIntegrity = hasIntegrity || a.Name == "alg_auth" && a.Value != 0 || a.Name == "alg_enc" && isAEAD(a.Value)
+			hasIntegrity = hasIntegrity || a.Name == "alg_auth" && a.Value != 0 ||
+				a.Name == "alg_enc" && isAEAD(a.Value)
 		}
 	}
 	if !hasGroup {

@@ -182,7 +182,8 @@ func TestBounds(t *testing.T) {
 	}
 	for _, tx := range d.Live.List {
 		o := tx.(*Transaction)
-		if len(o.Responses) > responsesMax || o.budget.attributes > attributesMax || o.budget.bytes > transactionBytesMax {
+		if len(o.Responses) > responsesMax || o.budget.attributes > attributesMax ||
+			o.budget.bytes > transactionBytesMax {
 			t.Errorf("%d responses, %+v", len(o.Responses), o.budget)
 		}
 	}

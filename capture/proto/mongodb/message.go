@@ -191,7 +191,12 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 		r.Skip(4)
 		namespace := string(r.Text())
 		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
-		req.name = map[uint32]string{opInsert: "insert", opUpdate: "update", opDelete: "delete", opGetMore: "getMore"}[op]
+		req.name = map[uint32]string{
+			opInsert:  "insert",
+			opUpdate:  "update",
+			opDelete:  "delete",
+			opGetMore: "getMore",
+		}[op]
 		req.noReply = op != opGetMore
 		if op == opUpdate || op == opDelete {
 			r.Skip(4)

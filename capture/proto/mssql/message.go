@@ -136,7 +136,8 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	firstHeaderSize := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
 	// No flag announces the headers, so check that the total size and the first header's size and type are plausible.
-	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 || firstHeaderSize+4 > total || kind < 1 ||
+	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 ||
+		firstHeaderSize+4 > total || kind < 1 ||
 		kind > 3 {
 		return b, false
 	}

@@ -94,7 +94,8 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 				break
 			}
 			hasFileData = true
-			if !p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite), r, offset, at,
+			if !p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite), r, offset,
+				at,
 				size) {
 				opCount = 0 // skip the operations after the data
 			}

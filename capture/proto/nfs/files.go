@@ -67,7 +67,9 @@ func (p *Parser) setName(handle, name []byte) {
 }
 
 // transferFor returns the transfer for a handle and direction, creating it on first use.
-func (p *Parser) transferFor(c *proto.Context, rpc *call, dir flow.Direction, handle []byte, operation uint32) *transfer {
+func (p *Parser) transferFor(
+	c *proto.Context, rpc *call, dir flow.Direction, handle []byte, operation uint32,
+) *transfer {
 	for _, xfer := range p.files {
 		if xfer.dir == dir && bytes.Equal(xfer.handle, handle) {
 			return xfer

@@ -213,7 +213,8 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 			r.tx = p.begin(c, r)
 			p.parseRequestFields1(r, hdr, blk, msg)
 			r.tx.advance(flow.ToServer, Done)
-			if blk.command == cmd1Trans2Secondary || blk.command == cmd1NTTransactSecondary { // has no response of its own
+			// has no response of its own
+			if blk.command == cmd1Trans2Secondary || blk.command == cmd1NTTransactSecondary {
 				r.tx.end(flow.ToClient)
 				return false
 			}

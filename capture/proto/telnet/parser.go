@@ -16,15 +16,16 @@ const (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c          *proto.Context
-	filters    [2]commandFilter
-	buf        []byte
-	tx         *Transaction // the transaction that receives output
-	typed      []byte       // the line so far
-	truncated  bool
-	prompt     []byte // the server's line when typing began
-	typing     bool
-	escape     int    // state within an escape sequence from the client: 0 outside one, 1 after ESC, 2 in its parameters
+	c         *proto.Context
+	filters   [2]commandFilter
+	buf       []byte
+	tx        *Transaction // the transaction that receives output
+	typed     []byte       // the line so far
+	truncated bool
+	prompt    []byte // the server's line when typing began
+	typing    bool
+	// state within an escape sequence from the client: 0 outside one, 1 after ESC, 2 in its parameters
+	escape     int
 	serverLine []byte // the server's unfinished line
 	afterCR    bool   // the client's last byte was CR
 	user       []byte

@@ -96,7 +96,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	minVersion := binary.BigEndian.Uint16(b[10:])
 	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
 	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
-	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 || descriptorOffset < 26 || descriptorOffset > packetLen ||
+	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 ||
+		descriptorOffset < 26 || descriptorOffset > packetLen ||
 		descriptorLen > 4096 {
 		return proto.No
 	}

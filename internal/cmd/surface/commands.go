@@ -184,7 +184,9 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	if results := fn.Signature().Results(); decl == nil || callKey == "fengsui/node/cli.allCommands" ||
 		strings.HasSuffix(callKey, "command.CommonFlags") ||
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
-		return // Stop at functions without source here, at the common flags, and at references to other commands, which help lists but does not run.
+		// Stop at functions without source here, at the common flags, and at references to other commands, which help
+		// lists but does not run.
+		return
 	}
 	// Bind the callee's type parameters and its parameters of type any. They become part of callKey, so that the callee
 	// is visited once for each distinct binding.

@@ -221,7 +221,9 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 }
 
 // issueLeaf generates a key for this node and certifies it for all the node's names and addresses.
-func (a *Authority) issueLeaf(root *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
+func (a *Authority) issueLeaf(
+	root *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time,
+) (*tls.Certificate, error) {
 	leafKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generate a key for browsers: %w", err)

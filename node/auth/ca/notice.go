@@ -82,9 +82,10 @@ func (a *Authority) ownExpiries() (expiries []certExpiry, errs error) {
 		id, err := a.ownTLCP.reload()
 		errs = errors.Join(errs, err)
 		if id != nil {
-			expiries = append(expiries, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()}, certExpiry{
-				own.EncryptionCertificate, id.Encryption.Certificate.NotAfter(),
-			})
+			expiries = append(expiries, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()},
+				certExpiry{
+					own.EncryptionCertificate, id.Encryption.Certificate.NotAfter(),
+				})
 		}
 	}
 	return expiries, errs

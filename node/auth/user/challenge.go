@@ -35,12 +35,13 @@ const (
 )
 
 type pendingChallenge struct {
-	purpose     purpose
-	from        netip.Prefix // the client's source, while the user is unknown
-	user        uint32       // the account number, once it is known
-	epoch       uint32       // the account's Epoch when the challenge was issued; it increases when the password or the roles change
-	answer      string       // the CAPTCHA text
-	firstFactor string       // the factor used in the first step
+	purpose purpose
+	from    netip.Prefix // the client's source, while the user is unknown
+	user    uint32       // the account number, once it is known
+	// the account's Epoch when the challenge was issued; it increases when the password or the roles change
+	epoch       uint32
+	answer      string // the CAPTCHA text
+	firstFactor string // the factor used in the first step
 	ceremony    *passkey.Ceremony
 	flow        *idp.Flow
 	until       time.Time

@@ -25,7 +25,8 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles) // a group grants no administrative role, so the laxer constraints are safe
+	// a group grants no administrative role, so the laxer constraints are safe
+	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles)
 	if err != nil {
 		return err
 	}

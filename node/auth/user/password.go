@@ -158,8 +158,8 @@ const (
 	argonKiB    = 32 << 10
 )
 
-// newVerifier returns the stored form of a password: version, passes, HashMemoryKiB, salt, and the hash keyed with the site's
-// pepper. An attacker who steals the ledger also needs the site's key to test any guess.
+// newVerifier returns the stored form of a password: version, passes, HashMemoryKiB, salt, and the hash keyed with the
+// site's pepper. An attacker who steals the ledger also needs the site's key to test any guess.
 func (svc *Service) newVerifier(password string) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails

@@ -120,7 +120,8 @@ func (svc *Service) SetRules(ctx context.Context, r Rules) error {
 	}
 	for _, class := range r.RequireApproval {
 		if !slices.Contains(ApprovalClasses(), class) {
-			return invalidf("there is no matter %q for a second person: want %s", class, joinWithCommas(ApprovalClasses()))
+			return invalidf("there is no matter %q for a second person: want %s", class,
+				joinWithCommas(ApprovalClasses()))
 		}
 	}
 	r.RequireApproval = append([]ApprovalClass{}, union(r.RequireApproval)...)

@@ -194,7 +194,9 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	if isUncommitted {
 		localRecord = &uncommitted
 	}
-	s, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(s *sessionRecord) uint32 { return s.User })
+	s, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(s *sessionRecord) uint32 {
+		return s.User
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -237,7 +239,8 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 		out.From = string(from)
 	}
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil { // an expired password need not be changed while the ledger is read-only
+	// an expired password need not be changed while the ledger is read-only
+	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil {
 		out.Todo = append(out.Todo, TodoPassword)
 	}
 	if len(a.Factors) == 0 && a.Source != SourceAbove { // a user from a site above has already used two factors there

@@ -87,7 +87,8 @@ func (r *SiteRole) check() error {
 			return invalidf(
 				"the right %s stays with the system administrator, the security administrator or the auditor: want %s",
 				right, joinWithCommas(SiteRoleRights()))
-		case needs != nil && !slices.ContainsFunc(needs, func(right Right) bool { return slices.Contains(r.Rights, right) }):
+		case needs != nil &&
+			!slices.ContainsFunc(needs, func(right Right) bool { return slices.Contains(r.Rights, right) }):
 			return invalidf("the right %s needs one of these beside it: %s", right, joinWithCommas(needs))
 		}
 	}

@@ -71,18 +71,19 @@ var keyLastNumber = []byte{'l'}
 
 // storedAccount is an account as stored in the ledger. Personal details and credentials are encrypted or hashed.
 type storedAccount struct {
-	Number             uint32         `json:"number"`
-	Revision           uint32         `json:"revision"` // incremented on each write, for optimistic locking
-	Epoch              uint32         `json:"epoch"`    // sessions of an earlier epoch are invalid
-	Index              []byte         `json:"index"`    // blind index of the name
-	Profile            []byte         `json:"profile"`  // encrypted
-	Roles              []Role         `json:"roles"`
-	CreatedAt          int64          `json:"made"`
-	Until              int64          `json:"until,omitempty"`   // when the account expires
-	Stopped            string         `json:"stopped,omitempty"` // the reason that it is disabled
-	Password           []byte         `json:"password,omitempty"`
-	Set                int64          `json:"set,omitempty"`   // when the password was set
-	MustChangePassword bool           `json:"fresh,omitempty"` // the password was set by another person and must be changed first
+	Number    uint32 `json:"number"`
+	Revision  uint32 `json:"revision"` // incremented on each write, for optimistic locking
+	Epoch     uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
+	Index     []byte `json:"index"`    // blind index of the name
+	Profile   []byte `json:"profile"`  // encrypted
+	Roles     []Role `json:"roles"`
+	CreatedAt int64  `json:"made"`
+	Until     int64  `json:"until,omitempty"`   // when the account expires
+	Stopped   string `json:"stopped,omitempty"` // the reason that it is disabled
+	Password  []byte `json:"password,omitempty"`
+	Set       int64  `json:"set,omitempty"` // when the password was set
+	// the password was set by another person and must be changed first
+	MustChangePassword bool           `json:"fresh,omitempty"`
 	PastPasswords      [][]byte       `json:"past,omitempty"`
 	Factors            []storedFactor `json:"factors,omitempty"`
 	Recovery           [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
@@ -90,14 +91,16 @@ type storedAccount struct {
 	LastLoginAt        int64          `json:"seen,omitempty"`     // last login
 	From               []byte         `json:"from,omitempty"`     // encrypted source address of the last login
 
-	UnlockedAt       int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
-	Groups           []string `json:"groups,omitempty"`
-	Inherited        []Role   `json:"inherited,omitempty"` // roles from Groups
-	Source           string   `json:"source,omitempty"`    // the external authenticator; "": a local password
-	Subject          []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
-	Admission        string   `json:"admission,omitempty"` // ID of the Admission that lets this user from a site above log in
-	LastPassIssuedAt int64    `json:"passed,omitempty"`    // issue time of the last pass (signed login from a site above) that was used
-	Key              []byte   `json:"key,omitempty"`       // encrypted personal signing key
+	UnlockedAt int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
+	Groups     []string `json:"groups,omitempty"`
+	Inherited  []Role   `json:"inherited,omitempty"` // roles from Groups
+	Source     string   `json:"source,omitempty"`    // the external authenticator; "": a local password
+	Subject    []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
+	// ID of the Admission that lets this user from a site above log in
+	Admission string `json:"admission,omitempty"`
+	// issue time of the last pass (signed login from a site above) that was used
+	LastPassIssuedAt int64  `json:"passed,omitempty"`
+	Key              []byte `json:"key,omitempty"` // encrypted personal signing key
 }
 
 // roles returns the account's direct roles, followed by those that it has only through groups.
@@ -165,14 +168,16 @@ type (
 		Password           []byte        `json:"password,omitempty"`
 		MustChangePassword bool          `json:"fresh,omitempty"`
 		Add                *storedFactor `json:"add,omitempty"`
-		Drop               string        `json:"drop,omitempty"`  // ID of a factor to remove
-		Reset              bool          `json:"reset,omitempty"` // remove all factors, recovery codes, sessions and locks
-		Keep               []byte        `json:"keep,omitempty"`  // digest of the session that adds a factor; it stays valid
-		Recovery           [][]byte      `json:"recovery,omitempty"`
-		UsedRecoveryCode   []byte        `json:"spent,omitempty"` // a recovery code that was used
-		UsedFactorID       string        `json:"used,omitempty"`  // ID of a factor that was used at Step
-		Step               int64         `json:"step,omitempty"`
-		Key                []byte        `json:"key,omitempty"` // encrypted signing key
+		Drop               string        `json:"drop,omitempty"` // ID of a factor to remove
+		// remove all factors, recovery codes, sessions and locks
+		Reset bool `json:"reset,omitempty"`
+		// digest of the session that adds a factor; it stays valid
+		Keep             []byte   `json:"keep,omitempty"`
+		Recovery         [][]byte `json:"recovery,omitempty"`
+		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used
+		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used at Step
+		Step             int64    `json:"step,omitempty"`
+		Key              []byte   `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
 		Digest []byte         `json:"digest"`
@@ -360,7 +365,8 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	}
 	if c.Password != nil {
 		if a.Password != nil {
-			a.PastPasswords = append([][]byte{a.Password}, a.PastPasswords[:min(len(a.PastPasswords), maxPasswordHistory-1)]...)
+			a.PastPasswords = append([][]byte{a.Password},
+				a.PastPasswords[:min(len(a.PastPasswords), maxPasswordHistory-1)]...)
 		}
 		a.Password = c.Password
 		a.Set = at.UnixNano()
@@ -395,7 +401,8 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		a.Recovery = c.Recovery
 	}
 	// Consume the recovery code or the one-time step, and refuse the command if it was used before.
-	if c.UsedRecoveryCode != nil && !removeValue(&a.Recovery, c.UsedRecoveryCode) || c.UsedFactorID != "" && !a.advanceReplayCounter(c.UsedFactorID, c.Step) {
+	if c.UsedRecoveryCode != nil && !removeValue(&a.Recovery, c.UsedRecoveryCode) ||
+		c.UsedFactorID != "" && !a.advanceReplayCounter(c.UsedFactorID, c.Step) {
 		return 0, errAlreadyUsed
 	}
 	if c.Add != nil && len(a.Factors) == 1 { // end other password-only sessions, which must not gain full access

@@ -151,7 +151,11 @@ func TestTable(t *testing.T) {
 			"",
 		},
 		{
-			command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Constraints: later}),
+			command(KindAccount, accountCommand{
+				Number:      1,
+				Roles:       []Role{RoleSecurity, RoleAuditor},
+				Constraints: later,
+			}),
 			0,
 			"user 1: roles security, auditor",
 		},

@@ -45,7 +45,8 @@ func (s *scenario) alerts(ctx context.Context) error {
 	var toCity, toProvince []time.Duration
 	for _, tracked := range s.watch.since(0) {
 		if !tracked.alert.Detected.IsZero() {
-			toCity, toProvince = append(toCity, tracked.latency(tierCity)), append(toProvince, tracked.latency(tierProvince))
+			toCity, toProvince = append(toCity, tracked.latency(tierCity)),
+				append(toProvince, tracked.latency(tierProvince))
 		}
 	}
 	s.summary.UpP50, s.summary.UpP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
@@ -72,7 +73,8 @@ func (s *scenario) printAlerts(ctx context.Context) {
 				continue
 			}
 			printed[tracked.alert.Msg] = true
-			s.out.row(tracked.alert.SrcIP, fmt.Sprintf("%s · city %s", tracked.alert.Msg, formatDuration(tracked.latency(tierCity))),
+			s.out.row(tracked.alert.SrcIP,
+				fmt.Sprintf("%s · city %s", tracked.alert.Msg, formatDuration(tracked.latency(tierCity))),
 				formatDuration(tracked.latency(tierProvince)))
 		}
 		select {
@@ -200,5 +202,6 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 // printLedgersEqual prints that the three ledgers hold the same records.
 func (s *scenario) printLedgersEqual(diff ledgerComparison) {
 	s.out.row("three ledgers",
-		fmt.Sprintf("county %d = city %d = province %d, record by record", diff.county, diff.city, diff.province), "lost 0")
+		fmt.Sprintf("county %d = city %d = province %d, record by record", diff.county, diff.city, diff.province),
+		"lost 0")
 }

@@ -34,7 +34,8 @@ func (s *scenario) killLeader(ctx context.Context) error {
 		return errors.Join(err, <-burst)
 	}
 	elected := time.Since(killed)
-	s.out.row(leader.ID(), fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
+	s.out.row(leader.ID(),
+		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
 	s.out.row(next.ID(), "leads after", formatDuration(elected))
 	if err := s.watch.wait(ctx, tierProvince, countAtKill+1); err != nil {
 		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
@@ -49,7 +50,8 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	burstTime := time.Since(began)
 	burstAlerts := diff.province - before
 	s.out.row(fmt.Sprintf("%d alerts", burstAlerts),
-		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(burstAlerts)/burstTime.Seconds()),
+		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second",
+			float64(burstAlerts)/burstTime.Seconds()),
 		formatDuration(burstTime))
 	s.printLedgersEqual(diff)
 	if burstAlerts < minBurstAlerts && passes < maxBurstPasses {
@@ -126,7 +128,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			for _, stream := range b.Streams {
 				if stream.Produced != stream.Delivered+stream.Pending {
 					return false, fmt.Errorf(
-						"the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, stream.Origin,
+						"the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site,
+						stream.Origin,
 						stream.Class, stream.Produced, stream.Delivered, stream.Pending)
 				}
 				if stream.Pending > 0 {

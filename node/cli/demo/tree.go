@@ -62,7 +62,8 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 		g.Go(func() error { return done(city, l.startOtherNodes(groupCtx, city)) })
 		g.Go(func() error {
 			return done(county,
-				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0], enforcementSettings(l.Site(county)[0])...))
+				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0],
+					enforcementSettings(l.Site(county)[0])...))
 		})
 		g.Go(func() error { return done(sibling, l.startFirstNode(groupCtx, l.Site(sibling)[0], l.Site(city)[0])) })
 		return nil

@@ -50,7 +50,8 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 }
 
 var (
-	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // matches the date in the title line, which is removed to keep builds reproducible
+	// matches the date in the title line, which is removed to keep builds reproducible
+	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
 	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
 	// minusSigns escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
 	// commands copied from a page runnable.

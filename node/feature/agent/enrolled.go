@@ -157,7 +157,8 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	if len(agent.Inputs) > 0 {
 		group.Go(func() error { return forwardInputs(ctx, agent.Inputs, agent.spool, agent.Data, agent.Logger) })
 	}
-	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site, "hears", agent.condition().Hears,
+	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site,
+		"hears", agent.condition().Hears,
 		"allows", agent.Allow)
 	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
 		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")

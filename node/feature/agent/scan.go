@@ -29,7 +29,9 @@ type fileState struct {
 
 // add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
 func (f *fileState) add(c integrity.Change) {
-	switch explained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool { return change.Package != "" }); {
+	switch explained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool {
+		return change.Package != ""
+	}); {
 	case len(f.Changes) < protocol.ListMax:
 		f.Changes = append(f.Changes, c)
 	// The queue is full and this change is explained, so it is dropped.

@@ -83,7 +83,8 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	is := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
 	loginFilter := is("source.ip")
 	if inside { // a host's own log seldom names the host
-		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"), is("fengsui.sender"),
+		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"),
+			is("fengsui.sender"),
 			a)
 	}
 	return Searches{

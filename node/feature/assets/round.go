@@ -122,7 +122,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	next, rate := *r, math.MaxInt
 	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
 	// allow.
-	for ; next.Processed < len(all) && len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
+	for ; next.Processed < len(all) &&
+		len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
 		a := all[next.Processed]
 		permit, err := s.permitFor(a)
 		if errors.Is(err, scanpermit.ErrExcluded) {

@@ -89,7 +89,8 @@ func (svc *Service) entriesOf(
 	// Otherwise use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		if t := &m.History[i]; t.What == asset.Moved {
-			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil && svc.At(site, former) == nil {
+			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil &&
+				svc.At(site, former) == nil {
 				list = append(list, v.AssetAt(former))
 			}
 		}
@@ -192,7 +193,10 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 			continue
 		}
 		if count, level := svc.cfg.Vulnerabilities(r.Site, a); count > 0 {
-			r.Vulnerabilities = Weak{Count: r.Vulnerabilities.Count + count, Level: min(cmp.Or(r.Vulnerabilities.Level, level), level)}
+			r.Vulnerabilities = Weak{
+				Count: r.Vulnerabilities.Count + count,
+				Level: min(cmp.Or(r.Vulnerabilities.Level, level), level),
+			}
 		}
 	}
 }

@@ -73,8 +73,9 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 
 	next := feedCursor{Until: end, Seen: seen}
 	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
-	case listErr == nil, tooMany && !unreadEnd.After(from): // Advance to the next window: this one is complete, or another read would return the same items or only the overlap.
-	// The read failed and the unread part is unknown, so repeat it.
+	case listErr == nil, tooMany && !unreadEnd.After(from):
+		// Advance to the next window: this one is complete, or another read would return the same items or only the
+		// overlap. The read failed and the unread part is unknown, so repeat it.
 	case unreadEnd.IsZero():
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}
 	default:

@@ -61,7 +61,8 @@ func atEachCloud(t *testing.T, test func(*testing.T, *site, *providertest.Server
 func (s *site) wantActs(n int, trouble string) {
 	s.t.Helper()
 	r := must(s.Connections())[0].Reading
-	if got := r.Errors["logs"]; r.AuditEvents != n || !strings.Contains(got, trouble) || trouble == "" && len(r.Errors) > 0 {
+	if got := r.Errors["logs"]; r.AuditEvents != n || !strings.Contains(got, trouble) ||
+		trouble == "" && len(r.Errors) > 0 {
 		s.t.Fatalf("%d acts and the errors %v, want %d and %q", r.AuditEvents, r.Errors, n, trouble)
 	}
 }

@@ -90,7 +90,8 @@ type reader struct {
 func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
 	r := reader{Service: svc, tenant: t, now: now}
 	r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID)
-	if err != nil || !svc.cfg.IsLeader() || r.reading.TenantVersion == t.Version && now.Sub(r.reading.At) < syncInterval {
+	if err != nil || !svc.cfg.IsLeader() ||
+		r.reading.TenantVersion == t.Version && now.Sub(r.reading.At) < syncInterval {
 		return err
 	}
 	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)

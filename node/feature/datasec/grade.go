@@ -40,7 +40,8 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 		if err != nil {
 			return err
 		}
-		if fix.Field != "" && !slices.ContainsFunc(a.Fields, func(element Element) bool { return element.Name == fix.Field }) {
+		if fix.Field != "" &&
+			!slices.ContainsFunc(a.Fields, func(element Element) bool { return element.Name == fix.Field }) {
 			return docstore.Invalidf("asset %s has no field %q", a.ID, fix.Field)
 		}
 	}

@@ -141,7 +141,9 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 }
 
 func (a *Asset) findVulnerability(kind string) *Vulnerability {
-	if i := slices.IndexFunc(a.Vulnerabilities, func(vulnerability Vulnerability) bool { return vulnerability.Type == kind }); i >= 0 {
+	if i := slices.IndexFunc(a.Vulnerabilities, func(vulnerability Vulnerability) bool {
+		return vulnerability.Type == kind
+	}); i >= 0 {
 		return &a.Vulnerabilities[i]
 	}
 	return nil
@@ -153,7 +155,8 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
 	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one.
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {
-		return now.Sub(vulnerability.Seen) > vulnerabilityTTL || vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
+		return now.Sub(vulnerability.Seen) > vulnerabilityTTL ||
+			vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
 	})
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(verdict.Flaws)) {

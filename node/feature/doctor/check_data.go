@@ -35,7 +35,8 @@ const cryptoModuleID = "module"
 func checkCryptoModule(f *facts) finding {
 	c := newFinding(cryptoModuleID, "密钥存于经认证的密码模块", "Keys in a certified module")
 	if f.CryptoModule != "" {
-		return c.unknown("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory", f.CryptoModule).
+		return c.unknown("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory",
+			f.CryptoModule).
 			withAdvice("出示其商用密码产品认证证书", "show its product certificate")
 	}
 	return c.missing("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
@@ -154,7 +155,8 @@ func checkAssetAttributes(f *facts) finding {
 		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
 			"查看 fengsui node status", "see fengsui node status")
 	}
-	return c.metIf(f.IncompleteAssets == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d", f.IncompleteAssets).
+	return c.metIf(f.IncompleteAssets == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d",
+		f.IncompleteAssets).
 		withAdvice("补全资产的类型、业务系统、部署位置和责任人", "fill in type, system, place and owner of each asset")
 }
 

@@ -33,7 +33,10 @@ func sound() *facts {
 		rmem:         8 << 20,
 		wmem:         8 << 20,
 	}
-	f.verifications = verifications{audit: api.AuditProof{Valid: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
+	f.verifications = verifications{
+		audit:      api.AuditProof{Valid: true},
+		algorithms: []crosscheck.Result{{Algorithm: "SM4"}},
+	}
 	f.config.Console = config.Console{Listen: ":8443", Clients: []string{"10.0.0.0/24"}}
 	f.Rules, f.Certificates = user.DefaultRules(), []api.Expiry{{Kind: "node", Until: now.Add(60 * day)}}
 	for _, role := range []user.Role{user.RoleSystem, user.RoleSecurity, user.RoleAuditor} {

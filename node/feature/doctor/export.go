@@ -169,7 +169,8 @@ func Verify(file string) (Signature, error) {
 		return Signature{}, errors.New("the file has no signature")
 	}
 	var s signatureBlock
-	b, err := base64.StdEncoding.DecodeString(strings.TrimSuffix(file[signatureStart+len(signaturePrefix):], signatureSuffix))
+	b, err := base64.StdEncoding.DecodeString(strings.TrimSuffix(file[signatureStart+len(signaturePrefix):],
+		signatureSuffix))
 	if err != nil || json.Unmarshal(b, &s) != nil || len(s.Chain) == 0 {
 		return Signature{}, errors.New("the signature is damaged, or something follows it")
 	}
@@ -186,7 +187,8 @@ func Verify(file string) (Signature, error) {
 	if err != nil {
 		return Signature{}, fmt.Errorf("the signer's certificates: %w", err)
 	}
-	if peer.Role != identity.RoleSite || peer.Key.Verify(signatureLabel, s.signedBytes(file[:signatureStart]), s.Signature) != nil {
+	if peer.Role != identity.RoleSite ||
+		peer.Key.Verify(signatureLabel, s.signedBytes(file[:signatureStart]), s.Signature) != nil {
 		return Signature{}, fmt.Errorf("the file is not what %s has signed", peer.Site)
 	}
 	return Signature{peer.Site, signedAt, root.Fingerprint()}, nil

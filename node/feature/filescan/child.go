@@ -41,7 +41,8 @@ type childRequest struct {
 func Serve(in io.Reader, out io.Writer) error {
 	var request childRequest
 	d := json.NewDecoder(in)
-	if err := errors.Join(sandbox.Self(sandbox.Limits{Memory: memoryMax, CPU: cpuMax}), d.Decode(&request)); err != nil {
+	if err := errors.Join(sandbox.Self(sandbox.Limits{Memory: memoryMax, CPU: cpuMax}),
+		d.Decode(&request)); err != nil {
 		return err
 	}
 	analyzer, err := specimen.Learn(request.Documents...)

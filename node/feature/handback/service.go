@@ -174,7 +174,8 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			return err
 		}
 	}
-	s.Logger.Warn("the parent has reported the changes made since the backup", "back", strings.Join(out.recoveredChanges, "; "),
+	s.Logger.Warn("the parent has reported the changes made since the backup",
+		"back", strings.Join(out.recoveredChanges, "; "),
 		"by_hand", strings.Join(out.needsReview, "; "))
 	return docstore.Retry(func() error {
 		pending, err := s.pendingRestores()

@@ -147,7 +147,9 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
 		conn := it.Value
 		conn.Lines = nil
-		if strings.Contains(strings.Join([]string{conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary}, " "),
+		if strings.Contains(strings.Join([]string{
+			conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary,
+		}, " "),
 			filter.Text) {
 			list = append(list, conn)
 		}

@@ -84,7 +84,8 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	connections = map[string]Connection{}
 	tallies = map[string]Source{}
 	for se := range r.pending {
-		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source // includes the node, so that each key has one writer
+		// includes the node, so that each key has one writer
+		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source
 		tally, known := tallies[key]
 		if !known {
 			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write

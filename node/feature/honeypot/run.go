@@ -191,7 +191,11 @@ func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *sto
 	defer idle.Stop()
 	s.begin(se)
 	defer s.end(se)
-	if err := s.process.Serve(ctx, conn, emulator.Role{Service: honeypot.Service, Host: honeypot.Host, Seed: honeypot.Seed},
+	if err := s.process.Serve(ctx, conn, emulator.Role{
+		Service: honeypot.Service,
+		Host:    honeypot.Host,
+		Seed:    honeypot.Seed,
+	},
 		func(l emulator.Line) {
 			idle.Reset(idleTimeout)
 			s.add(se, l)

@@ -108,7 +108,9 @@ func (s *Service) SetDevice(ctx context.Context, device Device, owner bool) (Dev
 		return Device{}, err
 	}
 	device.Acts = slices.Sorted(maps.Keys(deviceDriver.Profile.Acts))
-	device.Leased = !slices.ContainsFunc(device.Acts, func(act string) bool { return deviceDriver.Profile.Acts[act].Lease == 0 })
+	device.Leased = !slices.ContainsFunc(device.Acts, func(act string) bool {
+		return deviceDriver.Profile.Acts[act].Lease == 0
+	})
 	if err := s.cfg.Docs.Commit(ctx, "device "+device.ID, strings.TrimSpace("set "+device.Profile+" "+device.Address),
 		s.devices.Put(&device)); err != nil {
 		return Device{}, err
@@ -127,7 +129,8 @@ func (s *Service) fillDefaults(device *Device) error {
 		return err
 	}
 	old := all[device.ID]
-	if device.Profile != "" && (old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
+	if device.Profile != "" &&
+		(old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
 		device.Text = driver.Shipped()[device.Profile]
 	}
 	if device.Text == "" {
@@ -144,7 +147,8 @@ func (s *Service) fillDefaults(device *Device) error {
 	sameSteps := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
 	if device.Secret == "" && old.Secret != "" {
 		// otherwise the secret could be sent anywhere
-		if !sameSteps || device.Address != old.Address || old.Fingerprint != "" && device.Fingerprint != old.Fingerprint {
+		if !sameSteps || device.Address != old.Address ||
+			old.Fingerprint != "" && device.Fingerprint != old.Fingerprint {
 			return docstore.Invalidf(
 				"changing the address, fingerprint, profile or a setting requires the secret again")
 		}

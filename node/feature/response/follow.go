@@ -138,7 +138,8 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 		a := step.ResponseAction
 		switch {
 		case a == nil || step.Done.IsZero():
-		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
+		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
+			// Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
 			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool {
 				return o.Case == number && o.Rule == a.ID
 			}))

@@ -31,7 +31,9 @@ type resolved struct {
 
 // deviceAt returns the name of the device that has an address, or "". The host name refreshHost is resolved even if it
 // is cached.
-func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, refreshHost string) string {
+func (s *Service) deviceAt(
+	ctx context.Context, devices map[string]*Device, target netip.Addr, refreshHost string,
+) string {
 	known := s.resolveHosts(ctx, devices, refreshHost)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		if host := devices[name].Host(); parsePrefix(host).Contains(target) ||
@@ -43,7 +45,9 @@ func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, targ
 }
 
 // resolveHosts resolves all device names concurrently. A name that fails to resolve keeps its last addresses.
-func (s *Service) resolveHosts(ctx context.Context, devices map[string]*Device, refreshHost string) map[string]resolved {
+func (s *Service) resolveHosts(
+	ctx context.Context, devices map[string]*Device, refreshHost string,
+) map[string]resolved {
 	s.addresses.mu.Lock()
 	cached := s.addresses.hosts // the map is replaced, never modified
 	s.addresses.mu.Unlock()

@@ -286,7 +286,8 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 func (w *worker) job(o *Order) (job driver.Job, other *Order) {
 	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
-		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target && order.State != Waiting &&
+		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target &&
+			order.State != Waiting &&
 			order.State != Ordered
 	})
 	for _, p := range equivalent {

@@ -27,13 +27,14 @@ const (
 // catalogueSource is a source as it is distributed to the sites below, without its URL and credentials. A catalogue is
 // a gzipped JSON list of these. Own lists the names and networks that are never indicators.
 type catalogueSource struct {
-	Name         string       `json:"name"`
-	Kind         string       `json:"kind"`
-	Trust        int          `json:"trust"`
-	LastUpdate   time.Time    `json:"heard,omitzero"`
-	Parts        []part       `json:"parts,omitempty"`
-	Own          []string     `json:"own,omitempty"`
-	InlineClaims []datedClaim `json:"notes,omitempty"` // claims stored in the catalogue itself, such as manual entries; oldest first
+	Name       string    `json:"name"`
+	Kind       string    `json:"kind"`
+	Trust      int       `json:"trust"`
+	LastUpdate time.Time `json:"heard,omitzero"`
+	Parts      []part    `json:"parts,omitempty"`
+	Own        []string  `json:"own,omitempty"`
+	// claims stored in the catalogue itself, such as manual entries; oldest first
+	InlineClaims []datedClaim `json:"notes,omitempty"`
 
 	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a
 	// block, do not read this field.
@@ -49,7 +50,9 @@ type datedClaim struct {
 }
 
 // ownCatalogueSources returns the site's own sources, starting with the manual entries.
-func ownCatalogueSources(sources map[string]*sourceDoc, manualEntries map[string]*manualEntry) (list []catalogueSource) {
+func ownCatalogueSources(
+	sources map[string]*sourceDoc, manualEntries map[string]*manualEntry,
+) (list []catalogueSource) {
 	if len(manualEntries) > 0 {
 		manual := catalogueSource{Name: claim.ManualSource, Kind: claim.ManualSource, Trust: 100}
 		for _, id := range slices.Sorted(maps.Keys(manualEntries)) {
@@ -151,13 +154,16 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		if s.Name == SourceUnconfirmed {
 			s.InlineClaims, s.AlertOnly = nil, s.InlineClaims
 		}
-		s.InlineClaims = slices.DeleteFunc(s.InlineClaims, func(d datedClaim) bool { return d.EffectiveTLP() == claim.Red })
+		s.InlineClaims = slices.DeleteFunc(s.InlineClaims, func(d datedClaim) bool {
+			return d.EffectiveTLP() == claim.Red
+		})
 		if !s.private {
 			shared = append(shared, s)
 		}
 	}
 	text, err := json.MarshalIndent(shared, "", " ")
-	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil || string(text) == previousText && !force {
+	if err = errors.Join(err, sourcesErr, entriesErr,
+		adoptedErr); err != nil || string(text) == previousText && !force {
 		return err
 	}
 	var packed bytes.Buffer

@@ -50,14 +50,16 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		// The claims are few enough to name in a query. Keep the newest for the second search.
 		case len(targets.claims) <= hunt.MaxFilterValues:
 			recheck = huntTargets{
-				claims:  append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):], targets.claims...),
+				claims: append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):],
+					targets.claims...),
 				knownAt: targets.knownAt,
 			}
 		// So many claims need a full scan, and the last one was too recent.
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
-		if err = svc.hunt(ctx, v, targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
+		if err = svc.hunt(ctx, v,
+			targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
 		}
 		if err != nil {
@@ -121,7 +123,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		// The result is new unless this site had already recorded a sighting about as early.
 		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
 		if isNew || before[0].Hits == 0 {
-			svc.sightings.record(e, sighting) // otherwise the value was already known, and these events were counted as hits
+			// otherwise the value was already known, and these events were counted as hits
+			svc.sightings.record(e, sighting)
 		}
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))

@@ -142,7 +142,8 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if host := observable.Host(); host != "" {
 		observable, _ = threat.ParseObservable("", host)
 	}
-	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable), v.manualGuard.Check(observable),
+	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable),
+		v.manualGuard.Check(observable),
 		new(guard.Guard).Check(observable))
 	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool {
 		return e.TLP == claim.Red || e.TLP == claim.Strict
@@ -159,7 +160,9 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	answers := make([]reputation.Answer, len(names))
 	var asking task.Group
 	for i, name := range names {
-		asking.Go(func() { answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, observable) })
+		asking.Go(func() {
+			answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, observable)
+		})
 	}
 	asking.Wait()
 	return answers, err

@@ -83,7 +83,8 @@ func TestLogsAndSequencesMatch(t *testing.T) {
 		t.Errorf("TLP:RED climbs in %+v", a)
 	}
 	s.sightings.flush()
-	if d := must(s.Details("203.0.113.8", "")); len(d.Sightings) != 1 || d.Sightings[0].Hits != 1 || len(d.Related) != 1 {
+	if d := must(s.Details("203.0.113.8",
+		"")); len(d.Sightings) != 1 || d.Sightings[0].Hits != 1 || len(d.Related) != 1 {
 		t.Errorf("what is only watched: %+v", d)
 	}
 }

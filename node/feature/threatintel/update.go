@@ -415,15 +415,16 @@ func (w *writer) compact() error {
 	w.written = w.written[:keptParts]
 	var live []claim.Claim
 	var packErr error
-	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keptParts].Added.Add(-time.Microsecond), func(d datedClaim) bool {
-		if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
-			live = append(live, d.Claim)
-		}
-		if len(live) == index.PartClaims {
-			live, packErr = live[:0], w.writeParts(live)
-		}
-		return packErr == nil
-	})
+	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keptParts].Added.Add(-time.Microsecond),
+		func(d datedClaim) bool {
+			if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
+				live = append(live, d.Claim)
+			}
+			if len(live) == index.PartClaims {
+				live, packErr = live[:0], w.writeParts(live)
+			}
+			return packErr == nil
+		})
 	return cmp.Or(err, packErr, w.writeParts(live))
 }
 

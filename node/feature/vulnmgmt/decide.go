@@ -79,7 +79,8 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 		return row, err
 	}
 	if err := svc.rebuild(func(t *tracking) {
-		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 { // a source still reports it, so any verdict but Fixed reopens it
+		// a source still reports it, so any verdict but Fixed reopens it
+		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 {
 			t.Fixed, t.Ticket = 0, ""
 		}
 	}, row.Host); err != nil {

@@ -123,7 +123,8 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		if !isPassive(report.Source) {
 			merged.Surveyed = max(merged.Surveyed, report.At.UnixMilli())
 		}
-		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name), append(merged.findings, report.Findings...),
+		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name),
+			append(merged.findings, report.Findings...),
 			append(merged.products, report.Products...)
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
@@ -143,7 +144,8 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 	}
 	for _, vulnerability := range vuln.Merge(merged.findings) {
 		e := entryOf(vulnerability, merged.findings)
-		e.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, vulnerability.ID, vulnerability.Subject) + portPart(vulnerability.Port, vulnerability.Protocol)
+		e.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, vulnerability.ID, vulnerability.Subject) +
+			portPart(vulnerability.Port, vulnerability.Protocol)
 		if e.Number == "" { // numbered vulnerabilities have public titles and need no masking
 			e.Title = svc.cfg.Mask(e.Title)
 			e.TitleZH = svc.cfg.Mask(e.TitleZH)

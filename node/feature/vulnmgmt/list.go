@@ -162,7 +162,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for ranked := range ranking.Of(h, &asset) {
 			if ranked.missingWords == unsearched {
-				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH, ranked.Component, ranked.Tools)
+				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
+					ranked.Component, ranked.Tools)
 			}
 			if ranked.missingWords&hostMissing != 0 {
 				continue

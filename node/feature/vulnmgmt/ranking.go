@@ -78,7 +78,8 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def.Exploited = catalogEntry.Exploited
 	def.EPSS = catalogEntry.EPSS
 	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
-	def.Severity, def.Local = cmp.Or(def.Severity, catalogEntry.Severity), def.Local || givesNoFoothold(catalogEntry.Vector)
+	def.Severity, def.Local = cmp.Or(def.Severity, catalogEntry.Severity),
+		def.Local || givesNoFoothold(catalogEntry.Vector)
 	if def.Title == def.Number {
 		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
@@ -87,7 +88,8 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 		def.priorities[i/2][i%2] = uint8(def.points(i/2 == 1, i%2 == 1).Sum())
 	}
 	def.level = uint8(Level(def.Severity))
-	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) | facetBit("exploited")*bit(def.Exploited)
+	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) |
+		facetBit("exploited")*bit(def.Exploited)
 	r.enriched[handle] = def
 	return def
 }

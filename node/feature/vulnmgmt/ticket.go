@@ -97,7 +97,8 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 		}
 		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name),
 			severitiesZH[d.Severity], d.Tools))
-		opening.Tasks = append(opening.Tasks, fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
+		opening.Tasks = append(opening.Tasks,
+			fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
 		opening.Severity = min(opening.Severity, Level(d.Severity))
 	}
 	opening.Text = strings.Join(lines, "\n")

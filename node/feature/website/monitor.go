@@ -207,7 +207,9 @@ func (mo *monitor) round(ctx context.Context) error {
 
 // detectPlaceholder reports whether a view shows a maintenance or closure notice instead of the website. If so, it
 // marks the view as incomplete, so that it counts neither as a defacement nor as a baseline.
-func (mo *monitor) detectPlaceholder(check checks.Checker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
+func (mo *monitor) detectPlaceholder(
+	check checks.Checker, b *webpage.Baseline, v *checks.View,
+) (notice string, ok bool) {
 	if v.Outline == nil {
 		return "", false
 	}
@@ -235,7 +237,9 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 			alarms = append(alarms, f.Sign)
 		}
 	}
-	return mo.updateFindings(checkType, alarms, func(signs []webpage.Sign) string { return mo.saveEvidence(signs, previous, v) })
+	return mo.updateFindings(checkType, alarms, func(signs []webpage.Sign) string {
+		return mo.saveEvidence(signs, previous, v)
+	})
 }
 
 // passDue returns when an expensive check is due: after its period or, if the page changed, sooner but at most every
@@ -246,7 +250,8 @@ func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration)
 		return time.Time{}
 	case mo.urgent[checkType]:
 		return dueImmediately()
-	case last.Digest != mo.digest || slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Check == checkType }):
+	case last.Digest != mo.digest ||
+		slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Check == checkType }):
 		period = min(period, 3*mo.Entry.interval())
 	}
 	return last.At.Add(period)

@@ -168,7 +168,8 @@ func reachOf(probes []ProbeSite) Reach {
 		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
 	switch {
-	case some(Down) && (some(Up) || slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })):
+	case some(Down) &&
+		(some(Up) || slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })):
 		return Partly
 	case some(Down):
 		return Down

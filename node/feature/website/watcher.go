@@ -163,7 +163,9 @@ func (s *schedule) plan(policies *policySet) {
 	isProbedHere := func(key Key) bool {
 		return policies.entries[key] != nil && slices.Contains(policies.entries[key].From, s.Site)
 	}
-	maps.DeleteFunc(s.monitors, func(key Key, mo *monitor) bool { return s.busy[mo] == nil && (!isLeader || !isProbedHere(key)) })
+	maps.DeleteFunc(s.monitors, func(key Key, mo *monitor) bool {
+		return s.busy[mo] == nil && (!isLeader || !isProbedHere(key))
+	})
 	if !isLeader {
 		return
 	}

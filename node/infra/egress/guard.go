@@ -82,7 +82,9 @@ func embeddedIPv4(a netip.Addr) []netip.Addr {
 	case isLocalNAT64(a):
 		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
 		// translator would forward.
-		candidates := []netip.Addr{fromBytes(12, 13, 14, 15), fromBytes(9, 10, 11, 12), fromBytes(7, 9, 10, 11), fromBytes(6, 7, 9, 10)}
+		candidates := []netip.Addr{
+			fromBytes(12, 13, 14, 15), fromBytes(9, 10, 11, 12), fromBytes(7, 9, 10, 11), fromBytes(6, 7, 9, 10),
+		}
 		return slices.DeleteFunc(candidates, func(v4 netip.Addr) bool { return isZeroNet(v4) || v4.IsMulticast() })
 	}
 	return []netip.Addr{fromBytes(12, 13, 14, 15)}

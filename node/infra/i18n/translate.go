@@ -17,7 +17,8 @@ func (in *index) translate(text string, depth int) string {
 		return text
 	}
 	t, params := in.match("", text)
-	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) { // errors.Join separates messages with newlines
+	// errors.Join separates messages with newlines
+	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) {
 		lines := strings.Split(text, "\n")
 		for i, line := range lines {
 			lines[i] = in.translate(line, depth+1)

@@ -176,7 +176,9 @@ func (c *Chart) image() image.Image {
 	rgba := func(c uint32) color.Color {
 		return color.RGBA{R: uint8(c >> 16), G: uint8(c >> 8), B: uint8(c), A: 0xFF}
 	}
-	out := image.NewPaletted(image.Rect(0, 0, width, height+2), color.Palette{color.White, rgba(0), rgba(grey), rgba(red)})
+	out := image.NewPaletted(image.Rect(0, 0, width, height+2), color.Palette{
+		color.White, rgba(0), rgba(grey), rgba(red),
+	})
 	fill := func(r image.Rectangle, c uint32) {
 		draw.Draw(out, r, image.NewUniform(rgba(c)), image.Point{}, draw.Src)
 	}

@@ -37,7 +37,12 @@ func spreadGrid(parts []string, size float64) *grid {
 
 func formGrid(fields []FormRow) *grid {
 	const nameColumnWidth = 118
-	g := &grid{widths: []float64{nameColumnWidth, areaWidth - nameColumnWidth}, aligns: []align{centre, left}, size: 12, boxed: true}
+	g := &grid{
+		widths: []float64{nameColumnWidth, areaWidth - nameColumnWidth},
+		aligns: []align{centre, left},
+		size:   12,
+		boxed:  true,
+	}
 	for _, f := range fields {
 		g.rows = append(g.rows, []string{sanitize(f.Name), sanitize(f.Value)})
 	}

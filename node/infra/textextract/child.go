@@ -59,7 +59,8 @@ func childErrorText(err error) string {
 	switch {
 	case err == nil:
 		return ""
-	case errors.Is(err, ErrEncrypted), isSevenZip && sevenZipErr.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
+	case errors.Is(err, ErrEncrypted), isSevenZip && sevenZipErr.Encrypted,
+		errors.Is(err, rardecode.ErrArchiveEncrypted),
 		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
 		return ErrEncrypted.Error()
 	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge),

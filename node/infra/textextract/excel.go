@@ -83,7 +83,8 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 	}
 	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
 	// The file is also damaged if more than 4096 bytes are left over and they are not all zero padding.
-	if openSubstreams > 0 || b.damaged || slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
+	if openSubstreams > 0 || b.damaged ||
+		slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
 		return errDamaged
 	}
 	return err

@@ -141,7 +141,9 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				continue
 			}
 			var best wrappedNumber
-			filled := true // all lines but the last fill the cell; not required of an identity card number, which may be broken by hand
+			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
+			// hand
+			filled := true
 			for next, at, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
 				next, at = wordBelow(lines, next, at)
 				if next == nil || used[next] || leadingDigits(next.text) == "" {

@@ -116,7 +116,11 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		baseline := box[1] + ctm[3]*y + ctm[5]
 		if jumped {
 			run = strings.Builder{}
-			words = append(words, word{left: left, top: baseline - 0.85*ctm[3]*size, bottom: baseline + 0.15*ctm[3]*size})
+			words = append(words, word{
+				left:   left,
+				top:    baseline - 0.85*ctm[3]*size,
+				bottom: baseline + 0.15*ctm[3]*size,
+			})
 		}
 		if !unicode.IsSpace(r) {
 			run.WriteRune(r)

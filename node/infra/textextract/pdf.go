@@ -133,10 +133,12 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 		if len(f) < 15 || f[2] == "smask" {
 			continue
 		}
-		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading line parses as page 0
+		// the heading line parses as page 0
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v }
 		page := int(number(0))
 		inches := max(number(3)/number(len(f)-4), number(4)/number(len(f)-3))
-		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) && max(number(3), number(4)) >= scanpage.SideMin &&
+		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) &&
+			max(number(3), number(4)) >= scanpage.SideMin &&
 			(!seen[f[10]] || len(f) == 15) {
 			needsOCR[page-1], seen[f[10]] = true, true
 		}

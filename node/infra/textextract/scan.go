@@ -108,10 +108,17 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		if len(f) < 12 || f[0] != "5" || strings.TrimSpace(f[11]) == "" {
 			continue
 		}
-		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // tesseract prints valid numbers
+		// tesseract prints valid numbers
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v }
 		// Offset each page vertically, so that the lines of different pages do not mix.
 		const pageHeight = 1 << 16
-		w := word{f[11], number(6), number(7) + (number(1)-1)*pageHeight, number(6) + number(8), number(7) + number(9) + (number(1)-1)*pageHeight}
+		w := word{
+			f[11],
+			number(6),
+			number(7) + (number(1)-1)*pageHeight,
+			number(6) + number(8),
+			number(7) + number(9) + (number(1)-1)*pageHeight,
+		}
 		size := utf8.RuneCountInString(w.text)
 		r.characters += size
 		if number(10) >= minConfidence || isPersonalNumber(w.text) {

@@ -129,7 +129,8 @@ func examples(t testing.TB) []example {
 		},
 		{
 			"a break in a cell of DOCX", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml",
-				"<d><tr><tc><p>身份证号</p></tc></tr><tr><tc><p>"+identity[:10]+"</p><p>"+identity[10:]+"</p></tc></tr></d>"),
+				"<d><tr><tc><p>身份证号</p></tc></tr><tr><tc><p>"+identity[:10]+"</p><p>"+identity[10:]+
+					"</p></tc></tr></d>"),
 			nil,
 		},
 		{

@@ -30,7 +30,8 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 		err := flatten("", row, func(name, cell string) {
 			column, ok := columns[name]
 			if !ok {
-				column, columns[name], header = len(header), len(header), append(header, document.EscapeFormula(escape(name)))
+				column, columns[name], header = len(header), len(header),
+					append(header, document.EscapeFormula(escape(name)))
 			}
 			// Extend the row with empty cells up to this column.
 			lines[i] = append(lines[i], make([]string, max(0, column+1-len(lines[i])))...)

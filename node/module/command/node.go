@@ -99,7 +99,9 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
 	cfg, err := config.Load(path, overrides)
-	if err != nil { // The file may have keys of a newer release. If the data directory's format check fails too, its error is the more useful one.
+	// The file may have keys of a newer release. If the data directory's format check fails too, its error is the more
+	// useful one.
+	if err != nil {
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
 		}

@@ -53,7 +53,12 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 	}
 	s.stderr = &escapingWriter{out: e.Stderr}
 	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, session: s, terminal: onTerminal, isStdout: true}
-	e.Stderr = &stream{w: e.Stderr, escaped: s.stderr, session: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
+	e.Stderr = &stream{
+		w:        e.Stderr,
+		escaped:  s.stderr,
+		session:  s,
+		terminal: e.Terminal || terminal.IsTerminal(e.Stderr),
+	}
 	return e
 }
 

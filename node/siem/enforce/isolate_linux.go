@@ -202,7 +202,12 @@ func (s side) matchPrefix(p netip.Prefix) []expr.Any {
 		size = 4
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: sourceOffset + size*uint32(s), Len: size},
+		&expr.Payload{
+			DestRegister: 1,
+			Base:         expr.PayloadBaseNetworkHeader,
+			Offset:       sourceOffset + size*uint32(s),
+			Len:          size,
+		},
 		&expr.Bitwise{
 			SourceRegister: 1,
 			DestRegister:   1,

@@ -260,11 +260,13 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	local := victorialogs.Config{
-		Node:      cfg.Site + "/" + cfg.Node,
-		Dir:       filepath.Join(dir, format.StoreDir),
-		Command:   []string{self, EngineWord},
-		Retention: victorialogs.RetentionPeriods{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)},
-		Logger:    slog.New(slog.DiscardHandler),
+		Node:    cfg.Site + "/" + cfg.Node,
+		Dir:     filepath.Join(dir, format.StoreDir),
+		Command: []string{self, EngineWord},
+		Retention: victorialogs.RetentionPeriods{
+			days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays),
+		},
+		Logger: slog.New(slog.DiscardHandler),
 	}
 	cluster := local
 	if cfg.Store.URL != "" {

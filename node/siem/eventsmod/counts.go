@@ -158,7 +158,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 	for _, g := range gaps {
 		oldDay := before.Days[g.Day]
 		newDay := r.Days[g.Day]
-		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found, newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
+		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found,
+			newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
 			missing += newMissing - oldMissing
 		}
 	}

@@ -158,7 +158,9 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	all := []string{text}
 	err := r.eachSignature(ctx, func(parsed *rule.Rule) {
 		if parsed.Text != text &&
-			slices.ContainsFunc(flowbits(parsed, "set"), func(name string) bool { return slices.Contains(testedBits, name) }) {
+			slices.ContainsFunc(flowbits(parsed, "set"), func(name string) bool {
+				return slices.Contains(testedBits, name)
+			}) {
 			all = append(all, parsed.Text)
 		}
 	})

@@ -15,7 +15,11 @@ func (r *Reader) Holdings() *wire.Holdings {
 	h := &wire.Holdings{Epoch: epoch}
 	for _, stream := range streams {
 		if stream.Origin == r.cfg.Site && stream.Epoch != epoch {
-			h.Lanes = append(h.Lanes, &wire.HeldLane{Epoch: stream.Epoch, Class: uint32(stream.Class), Through: stream.Ends.Last()})
+			h.Lanes = append(h.Lanes, &wire.HeldLane{
+				Epoch:   stream.Epoch,
+				Class:   uint32(stream.Class),
+				Through: stream.Ends.Last(),
+			})
 		}
 	}
 	if err != nil || len(h.Lanes) > wire.HeldStreamsMax {

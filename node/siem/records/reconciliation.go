@@ -42,7 +42,8 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Export, error) {
 	out := api.Export{File: request.To}
 	want := func(stream journal.Lane) bool {
-		return (request.Origin == "" || request.Origin == stream.Origin.String()) && (request.Class == "" || request.Class == stream.Class.Word())
+		return (request.Origin == "" || request.Origin == stream.Origin.String()) &&
+			(request.Class == "" || request.Class == stream.Class.Word())
 	}
 	f, err := os.OpenFile(request.To, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, os.ErrExist) {
@@ -127,7 +128,8 @@ func (r *Reader) export(
 	}
 	for _, class := range classes {
 		if err := r.exportClass(ctx, w, class,
-			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, request, out); err != nil {
+			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, request,
+			out); err != nil {
 			return err
 		}
 	}

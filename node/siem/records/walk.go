@@ -94,7 +94,8 @@ func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
 	source.at = source.nextPage
 	w.unread += unread.End - unread.First
 	w.r.unread.Add(unread.End - unread.First)
-	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(), "error", err)
+	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(),
+		"error", err)
 	return true
 }
 

@@ -112,7 +112,8 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
 	wanted := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
-		id := rowID("", ^n) // rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
+		// rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
+		id := rowID("", ^n)
 		n++
 		if wanted {
 			wanted = s.found(&wire.Row{

@@ -56,7 +56,8 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	for _, name := range parsed.Names {
 		prefix, isWildcard := strings.CutSuffix(name, "*")
 		field, known := event.Lookup(name)
-		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) || slices.Contains(q.GetHidden(), name) {
+		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) ||
+			slices.Contains(q.GetHidden(), name) {
 			return refuse(name)
 		}
 		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
@@ -66,7 +67,8 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
 	}
 	topField := q.GetFigure().GetField()
-	if field, known := event.Lookup(topField); known && masking.Changes(field) || slices.Contains(q.GetHidden(), topField) {
+	if field, known := event.Lookup(topField); known && masking.Changes(field) ||
+		slices.Contains(q.GetHidden(), topField) {
 		return refuse(topField)
 	}
 	if isWholeLine(topField) {

@@ -18,7 +18,8 @@ type pendingEvidence struct {
 	rec    *evidence.Recorder
 	sink   *alertSink
 	flowID uint64
-	draft  *evidence.Draft // set for an alert that waits for a response, because the ring buffer may lose its packets meanwhile
+	// set for an alert that waits for a response, because the ring buffer may lose its packets meanwhile
+	draft *evidence.Draft
 }
 
 // attach stores the packets and names their file in the alert's metadata. A repeat reuses the previous alert's file,

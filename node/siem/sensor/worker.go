@@ -34,7 +34,8 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
-		inspectors = append(inspectors, w.rec) // first, so that a frame is assigned to its flow before an alert requests it
+		// first, so that a frame is assigned to its flow before an alert requests it
+		inspectors = append(inspectors, w.rec)
 	}
 	an := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
 	an.detector = s.cfg.Inspector(an.onAlert)

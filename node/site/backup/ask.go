@@ -41,7 +41,8 @@ func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadW
 	switch err := s.readMessage(&a); {
 	case err != nil:
 		return err
-	case strings.HasSuffix(a.Refusal, notInBackupText): // an older parent (release e345e9c0) also answers with this text
+	case strings.HasSuffix(a.Refusal, notInBackupText):
+		// an older parent (release e345e9c0) also answers with this text
 		return ErrNotOffered
 	case a.Refusal != "":
 		return errors.New(a.Refusal)

@@ -53,7 +53,9 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 
 // writeContents stores the site's data outside the ledger, and records it in the manifest. It returns all chunks of
 // that data, and how many of the items' chunks were new.
-func (s *Site) writeContents(ctx context.Context, dir string, manifest *Manifest) (names []string, newChunks int, err error) {
+func (s *Site) writeContents(
+	ctx context.Context, dir string, manifest *Manifest,
+) (names []string, newChunks int, err error) {
 	if s.Contents == nil {
 		return nil, 0, nil
 	}

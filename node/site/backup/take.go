@@ -116,7 +116,8 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	// up.
 	if err := s.prepareTrial(manifest.Bytes); err != nil {
 		t.UnverifiedReason = err.Error()
-	} else if err := s.trialRestore(ctx, path); err != nil { // remove the failed backup, so that it does not displace good ones
+	} else if err := s.trialRestore(ctx, path); err != nil {
+		// remove the failed backup, so that it does not displace good ones
 		return nil, fmt.Errorf("its trial restore failed: %w",
 			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}
@@ -166,7 +167,9 @@ func (c *byteCounter) Write(p []byte) (int, error) {
 
 // copySegments copies the segments that the state refers to into the directory's archive. The list is read after the
 // state was copied, so it includes every segment that the copied state needs.
-func (s *Site) copySegments(ctx context.Context, dir string, manifest *Manifest, nameTime time.Time) (copied int, err error) {
+func (s *Site) copySegments(
+	ctx context.Context, dir string, manifest *Manifest, nameTime time.Time,
+) (copied int, err error) {
 	if s.ListSegments == nil {
 		return 0, nil
 	}

@@ -69,7 +69,13 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			Valid:     isCompletePEM,
 			Parsed:    true,
 		},
-		{Name: kindKeys, Patterns: globs("data.key", "site.key.sealed"), Form: copied, Permanent: true, Essential: true},
+		{
+			Name:      kindKeys,
+			Patterns:  globs("data.key", "site.key.sealed"),
+			Form:      copied,
+			Permanent: true,
+			Essential: true,
+		},
 		{
 			Name:      kindKeys,
 			Patterns:  globs("member.json"),
@@ -80,8 +86,21 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			Parsed:    true,
 		},
 		{Name: kindKeys, Patterns: globs("recovery.pub"), Form: copied, Permanent: true},
-		{Name: kindCache, Patterns: globs(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: isNumber},
-		{Name: kindCache, Patterns: globs(mesh.NodesFile), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
+		{
+			Name:      kindCache,
+			Patterns:  globs(format.File, mesh.StartsFile),
+			Form:      copied,
+			Permanent: true,
+			Valid:     isNumber,
+		},
+		{
+			Name:      kindCache,
+			Patterns:  globs(mesh.NodesFile),
+			Form:      copied,
+			Permanent: true,
+			Valid:     json.Valid,
+			Parsed:    true,
+		},
 		{
 			Name:      kindSettings,
 			Patterns:  globs("settings.json"),
@@ -126,7 +145,12 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindBaseline, Patterns: globs("baselines", "business"), Permanent: true},
 
 		{Name: kindJournal, Patterns: globs("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
-		{Name: kindManifest, Patterns: globs("events/*.manifest", "store/*/manifests/*"), Bulk: true, KeepInPlace: true},
+		{
+			Name:        kindManifest,
+			Patterns:    globs("events/*.manifest", "store/*/manifests/*"),
+			Bulk:        true,
+			KeepInPlace: true,
+		},
 		{
 			Name:      kindPosition,
 			Patterns:  globs("events/*.position"),

@@ -20,7 +20,9 @@ const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
 // refill marks the losses whose content has been restored. Most files are fetched by their owners.
 func (m *Module) refill(ctx context.Context) {
-	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool { return time.Since(at) > segmentRetryDelay })
+	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool {
+		return time.Since(at) > segmentRetryDelay
+	})
 	caughtUp := sync.OnceValue(func() bool {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()

@@ -138,5 +138,6 @@ func (m *Mesh) repairStartCount() error {
 		return err
 	}
 	m.starts = recordedStarts
-	return durable.WriteFile(filepath.Join(m.Config.Data, StartsFile), strconv.AppendUint(nil, recordedStarts, 10), 0o600)
+	return durable.WriteFile(filepath.Join(m.Config.Data, StartsFile), strconv.AppendUint(nil, recordedStarts, 10),
+		0o600)
 }

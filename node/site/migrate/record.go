@@ -146,7 +146,8 @@ func (o *oldRecord) convert() journal.Record {
 
 // epochID derives an ID for an epoch of format 1, which had only numbers.
 func epochID(stream journal.Lane) journal.Hash {
-	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(stream.Origin)),
+	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"),
+		string(stream.Origin)),
 		stream.Epoch))
 }
 

@@ -41,7 +41,8 @@ type oldStream struct {
 }
 
 func streamKey(stream journal.Lane) []byte {
-	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(stream.Class)}, string(stream.Origin)), stream.Epoch)
+	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(stream.Class)}, string(stream.Origin)),
+		stream.Epoch)
 }
 
 func recordKey(stream journal.Lane, seq uint64) []byte {
@@ -64,7 +65,11 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	c := b.Cursor()
 	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
 		r := reader{b: k, off: 1}
-		stream := journal.Lane{Class: wire.Class(r.readUint(1)), Origin: identity.Site(r.text()), Epoch: uint32(r.readUint(4))}
+		stream := journal.Lane{
+			Class:  wire.Class(r.readUint(1)),
+			Origin: identity.Site(r.text()),
+			Epoch:  uint32(r.readUint(4)),
+		}
 		if err := r.end(); err != nil {
 			return nil, fmt.Errorf("the key of a lane: %w", err)
 		}

@@ -270,7 +270,8 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		if err != nil {
 			return err
 		}
-		if found[stream.Lane] != stream.high || converted.Produced() != stream.high || converted.Delivered() != stream.delivered {
+		if found[stream.Lane] != stream.high || converted.Produced() != stream.high ||
+			converted.Delivered() != stream.delivered {
 			return fmt.Errorf(
 				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
 				stream.Lane, stream.high, stream.delivered, found[stream.Lane], converted.Delivered())

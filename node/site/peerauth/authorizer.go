@@ -29,16 +29,23 @@ type Authorizer struct {
 	register *ledger.Handle
 	tree     *topology.Lineage
 
-	mu             sync.Mutex
-	learned        NodeKeys
-	ready          bool
-	lastKeyRefusal map[identity.Site]time.Time // when an approved child last connected with a key other than its current one
+	mu      sync.Mutex
+	learned NodeKeys
+	ready   bool
+	// when an approved child last connected with a key other than its current one
+	lastKeyRefusal map[identity.Site]time.Time
 }
 
 // New returns the Authorizer of a node of a site, initially not ready. nodeKeys is the list that the node received when
 // it enrolled.
 func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys NodeKeys) *Authorizer {
-	a := &Authorizer{site: site, register: l, tree: tree, learned: NodeKeys{}, lastKeyRefusal: map[identity.Site]time.Time{}}
+	a := &Authorizer{
+		site:           site,
+		register:       l,
+		tree:           tree,
+		learned:        NodeKeys{},
+		lastKeyRefusal: map[identity.Site]time.Time{},
+	}
 	a.Learn(nodeKeys)
 	return a
 }
@@ -183,7 +190,8 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	defer a.mu.Unlock()
 	nodeKeys := maps.Clone(a.learned)
 	for name, key := range nodeKeys {
-		if known, err := register.NodeKnown(a.register, a.site, name); err != nil || known || key == (gmcrypto.Fingerprint{}) {
+		if known, err := register.NodeKnown(a.register, a.site,
+			name); err != nil || known || key == (gmcrypto.Fingerprint{}) {
 			delete(nodeKeys, name) // the register takes precedence, including for revoked nodes
 		}
 	}

@@ -95,7 +95,8 @@ func (a *Applier) NextExpiry(kind string) (time.Duration, bool) {
 	w := a.last[kind].window
 	a.mu.Unlock()
 	if w.until.IsZero() {
-		return time.Minute, !w.from.IsZero() // lines have expired; check again, because a clock that was ahead may be corrected
+		// lines have expired; check again, because a clock that was ahead may be corrected
+		return time.Minute, !w.from.IsZero()
 	}
 	if wait := w.until.Sub(a.Now()); wait > 0 {
 		return wait, true

@@ -69,7 +69,8 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 		place := topo.Place(site)
 		// Look for a site that contains origin, and whose backup parent is relay or lies below it, while origin itself
 		// does not. A backup that is also the site's next or former parent does not count.
-		if place.Backup == "" || place.Backup == place.Next || place.Backup == place.Former || !topo.Contains(relay, place.Backup) ||
+		if place.Backup == "" || place.Backup == place.Next || place.Backup == place.Former ||
+			!topo.Contains(relay, place.Backup) ||
 			!topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}

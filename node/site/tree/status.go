@@ -57,7 +57,8 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // Cut is when the leader lost the link; "" means connected
+		// Cut is when the leader lost the link; "" means connected
+		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut)
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
 	}

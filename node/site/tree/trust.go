@@ -33,7 +33,11 @@ func (r roots) Changed() <-chan struct{} {
 
 // Announce issues the next version of the policy with the list of roots.
 func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
-	_, err := r.t.Publisher.Issue(ctx, issue.Draft{Kind: kindRoots, Name: nameRoots, Body: identity.MarshalPEM(rootCerts)})
+	_, err := r.t.Publisher.Issue(ctx, issue.Draft{
+		Kind: kindRoots,
+		Name: nameRoots,
+		Body: identity.MarshalPEM(rootCerts),
+	})
 	return err
 }
 

@@ -45,7 +45,8 @@ func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) 
 	for _, e := range c.all(drafted, opened) {
 		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] ||
 			e.What == opened && c.Kind == KindTicket
-		if wrote && e.origin() == c.here && e.Who.Name != Operator && (!alreadyGiven || compareEvents(e, approval) < 0) {
+		if wrote && e.origin() == c.here && e.Who.Name != Operator &&
+			(!alreadyGiven || compareEvents(e, approval) < 0) {
 			list = append(list, e.Who)
 		}
 	}

@@ -43,7 +43,8 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 	if err != nil || len(waiting) == 0 {
 		return err
 	}
-	drafts, covered := 0, map[string]bool{} // drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
+	// drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
+	drafts, covered := 0, map[string]bool{}
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
 			r := entry.row

@@ -32,7 +32,9 @@ func bySoonest(a, b *Clock) int {
 	rank := func(clock *Clock) int {
 		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
 		// others. Higher ranks sort first.
-		return slices.Index([]bool{!clock.isOpen(), clock.May, clock.State == Paused, deadline(clock).IsZero(), true}, true)
+		return slices.Index([]bool{
+			!clock.isOpen(), clock.May, clock.State == Paused, deadline(clock).IsZero(), true,
+		}, true)
 	}
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
 }
@@ -256,7 +258,9 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
-		i := slices.IndexFunc(list, func(conduct Conduct) bool { return conduct.Site == key.Site && conduct.Who == key.Who })
+		i := slices.IndexFunc(list, func(conduct Conduct) bool {
+			return conduct.Site == key.Site && conduct.Who == key.Who
+		})
 		if i < 0 {
 			i, list = len(list), append(list, key)
 		}

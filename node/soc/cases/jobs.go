@@ -180,7 +180,8 @@ func (c *caseState) updateJobs() (list []job) {
 				Duty:    true,
 				Analyst: true,
 			}
-		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) && e.Unit == "" &&
+		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) &&
+			e.Unit == "" &&
 			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
 		// A unit or another site has acted on this site's case, or a site below has graded a case.
@@ -237,7 +238,10 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	title := Word{"保障期通知", "a period is announced"}
 	if colour := c.colour(); c.Kind == KindWarning {
-		title = Word{c.localize("event", announcement.What).ZH + "：" + colour.ZH + "色", announcement.What + ": " + colour.EN}
+		title = Word{
+			c.localize("event", announcement.What).ZH + "：" + colour.ZH + "色",
+			announcement.What + ": " + colour.EN,
+		}
 	}
 	if key := "receipt/" + announcement.id(); !done[key] {
 		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})

@@ -149,7 +149,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 				slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
-	undone := map[string]bool{} // undone holds the events that must be repeated because a later event, such as a new draft, has invalidated them.
+	// undone holds the events that must be repeated because a later event, such as a new draft, has invalidated them.
+	undone := map[string]bool{}
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
 	}

@@ -15,7 +15,8 @@ func (c *caseState) officeName(role string) Word {
 	}
 	switch own := c.tierName(c.depthOf(role)); own {
 	case "", tier:
-	case "上级": // 上级 means "higher level": above the province the offices have names of their own, which the plan does not give
+	case "上级":
+		// 上级 means "higher level": above the province the offices have names of their own, which the plan does not give
 		if strings.HasPrefix(rest, "委") {
 			rest = "党" + rest
 		}

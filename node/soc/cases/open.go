@@ -213,7 +213,12 @@ func (e *Engine) checkSites(h *head) error {
 // assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
-	applies := map[string]bool{"cii": a.CII, "especially_important": a.Vital, "important": a.Important, a.Data: a.Data != ""}
+	applies := map[string]bool{
+		"cii":                  a.CII,
+		"especially_important": a.Vital,
+		"important":            a.Important,
+		a.Data:                 a.Data != "",
+	}
 	for _, f := range p.Facts {
 		if i := slices.IndexFunc(f.Values, func(w plan.Word) bool { return applies[w.EN] }); i >= 0 {
 			facts[f.EN] = f.Values[i].EN

@@ -369,7 +369,12 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	add := func(addressee Addressee) int {
 		if _, seen := byCode[addressee.code()]; !seen {
 			byCode[addressee.code()] = len(list)
-			list = append(list, Confirmation{Code: addressee.code(), Name: addressee.Name, Unit: addressee.Unit, addressee: addressee})
+			list = append(list, Confirmation{
+				Code:      addressee.code(),
+				Name:      addressee.Name,
+				Unit:      addressee.Unit,
+				addressee: addressee,
+			})
 		}
 		if addressee.Account != "" {
 			byAccount[addressee.Account] = byCode[addressee.code()]

@@ -162,7 +162,9 @@ func (c column) setFromCell(refs *references, cell string) *Fault {
 	if _, list := c.field.(*[]string); list {
 		return c.set(refs, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
-	if parse == nil && c.name != "name" || c.name == "phone" { // A line break is wrapped text in a phone number or in free text. In a name it is not replaced, because two lines may be two entries.
+	// A line break is wrapped text in a phone number or in free text. In a name it is not replaced, because two lines
+	// may be two entries.
+	if parse == nil && c.name != "name" || c.name == "phone" {
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
 	return c.set(refs, []string{cell})

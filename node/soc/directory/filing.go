@@ -236,7 +236,8 @@ func (s *Service) Refused() uint64 { return s.refused.Load() }
 
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
-	stored, next map[string]*entryCopy // stored holds the committed copies and next the changes; a nil value in next is a removal
+	// stored holds the committed copies and next the changes; a nil value in next is a removal
+	stored, next map[string]*entryCopy
 	counts       map[identity.Site]int
 }
 

@@ -316,7 +316,8 @@ func (im *importer[E, P]) buildEntries() {
 }
 
 func (im *importer[E, P]) duplicateFault(column, value string, earlierRow *row[P]) *Fault {
-	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(earlierRow.Sheet, earlierRow.Number))
+	return faultf(column, value, "twice", "%q stands in %s already", value,
+		table.Place(earlierRow.Sheet, earlierRow.Number))
 }
 
 // displayValue returns the named column of an entry in its human-readable form.

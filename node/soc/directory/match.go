@@ -155,7 +155,8 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 	systemChanged := isReplaced(old.System, e.System)
 	placeChanged := isReplaced(old.Place, e.Place)
 	ownerChanged := isReplaced(old.Owner, e.Owner)
-	switch detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged || isReplaced(old.Type, e.Type); {
+	switch detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged ||
+		isReplaced(old.Type, e.Type); {
 	case nameChanged && ipChanged:
 		return "name"
 	case byID && generatedIDPattern.MatchString(e.ID):

@@ -195,7 +195,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	if err := u.plan(history[at]); err != nil {
 		return u.out, err
 	}
-	for refused := -1; refused != u.out.Refused; { // repeat until no more entries are refused, because a kept entry may conflict with another
+	// repeat until no more entries are refused, because a kept entry may conflict with another
+	for refused := -1; refused != u.out.Refused; {
 		refused = u.out.Refused
 		refs, err := l.service.loadReferences()
 		if err != nil {

@@ -109,7 +109,9 @@ func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error
 		overview.Next, errs[1] = svc.Duty.At(overview.Now.End)
 	}
 	overview.Watches, errs[2] = svc.Duty.Watches(overview.Monday, overview.Monday.AddDate(0, 0, 7))
-	overview.Watches = slices.DeleteFunc(overview.Watches, func(w duty.Watch) bool { return w.Start.Before(overview.Monday) })
+	overview.Watches = slices.DeleteFunc(overview.Watches, func(w duty.Watch) bool {
+		return w.Start.Before(overview.Monday)
+	})
 	overview.Roster, errs[3] = svc.Duty.Latest()
 	overview.Notes, errs[4] = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), overview.Monday.AddDate(0, 0, 7))
 	return overview, errors.Join(errs[:]...)

@@ -275,7 +275,9 @@ func watchesOf(
 	return list
 }
 
-func (w *Watch) holderOf(v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time) Seat {
+func (w *Watch) holderOf(
+	v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
+) Seat {
 	planned := ""
 	if len(assignment.Persons) > 0 {
 		planned = assignment.Persons[daysSinceStart%len(assignment.Persons)]

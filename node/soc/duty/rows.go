@@ -245,7 +245,8 @@ func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	if c.hours != noHours {
 		e.hours = c.hours
 	}
-	if c.post != "" && c.post != Officer { // generic headings such as 姓名 (name) and 值班人员 (persons on duty) map to Officer, and take the row's post instead
+	// generic headings such as 姓名 (name) and 值班人员 (persons on duty) map to Officer, and take the row's post instead
+	if c.post != "" && c.post != Officer {
 		e.post = c.post
 	}
 	e.post = cmp.Or(e.post, Officer)

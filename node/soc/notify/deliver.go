@@ -66,7 +66,8 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 		}
 		for at, d := range n.deliveries {
 			if d.State == Waiting && due(d.At) {
-				work.deliveries[d.Channel] = append(work.deliveries[d.Channel], dueDelivery{notice: n, deliveryIndex: at})
+				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
+					dueDelivery{notice: n, deliveryIndex: at})
 			}
 		}
 	}

@@ -146,7 +146,9 @@ func (c Channel) redacted() Channel {
 }
 
 // channelNamePattern is compiled lazily, because it takes a megabyte that the host agent must not allocate.
-var channelNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) })
+var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`)
+})
 
 // SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
 // otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the

@@ -14,7 +14,8 @@ type Notify struct {
 	Then                  []string      // the posts that are called next, in this order
 	QuietFrom, QuietUntil string        // such as 22:00
 	ClocksBreakQuiet      bool
-	Standing, Emergency   []string // roles in charge of an incident: Emergency during a response, Standing at other times
+	// roles in charge of an incident: Emergency during a response, Standing at other times
+	Standing, Emergency []string
 
 	// Problems are the errors in this chapter of the plan's own text. Plans written for releases that ignored the
 	// chapter must still open, so an error discards only the value that contains it.

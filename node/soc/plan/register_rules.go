@@ -279,7 +279,9 @@ func (r *rulesReader) attach(n *node) {
 
 // unknownFields returns the references to fields that the register does not have.
 func (r *rulesReader) unknownFields(register *RecordList) []*node {
-	return slices.DeleteFunc(slices.Clone(r.fieldRefs), func(n *node) bool { return slices.Contains(register.Fields, n.text) })
+	return slices.DeleteFunc(slices.Clone(r.fieldRefs), func(n *node) bool {
+		return slices.Contains(register.Fields, n.text)
+	})
 }
 
 // builtinRules returns the rules of the shipped registers, by id. They are kept outside the plan's text, which is sent

@@ -100,7 +100,9 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
 			ratioOf("台账按期率", "Registers not overdue", registers,
 				func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
-					return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool { return clock.State == cases.Overdue })
+					return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool {
+						return clock.State == cases.Overdue
+					})
 				}),
 			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units,
 				func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
@@ -118,13 +120,15 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		}},
 		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
 			ratioIndicator("工单办结率", "Tickets closed", totals[stats.Closed], totals[stats.Tickets]),
-			ratioIndicator("工单按期率", "Tickets not late", totals[stats.Tickets]-totals[stats.Late], totals[stats.Tickets]),
+			ratioIndicator("工单按期率", "Tickets not late", totals[stats.Tickets]-totals[stats.Late],
+				totals[stats.Tickets]),
 			valueIndicator("平均发现用时（分钟）", "Mean minutes to detect", minutesText(summary.Detect)),
 			valueIndicator("平均响应用时（分钟）", "Mean minutes to respond", minutesText(summary.Respond)),
 		}},
 		{cases.Word{ZH: "安全态势指标", EN: "Posture"}, []Indicator{
 			valueIndicator("态势得分", "Posture score", scoreText(score)),
-			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", totals[stats.Fixed], totals[stats.Fixed]+totals[stats.Findings]),
+			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", totals[stats.Fixed],
+				totals[stats.Fixed]+totals[stats.Findings]),
 			valueIndicator("重大以上事件", "Major incidents", strconv.FormatInt(totals[stats.Major], 10)),
 		}},
 	}}, nil

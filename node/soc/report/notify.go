@@ -12,7 +12,9 @@ import (
 
 const (
 	pollInterval = time.Minute
-	notifyWindow = 7 * 24 * time.Hour // notifications are sent this long after a report's last step; a report that arrives later only appears in the list as unread
+	// notifications are sent this long after a report's last step; a report that arrives later only appears in the list
+	// as unread
+	notifyWindow = 7 * 24 * time.Hour
 )
 
 // Run notifies users of the reports that wait for them, while this node is the leader, until ctx ends. send must

@@ -59,7 +59,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 // coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
 func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
-	return "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + summary.Until.Add(-1).In(stats.Beijing()).Format(minute) +
+	return "注：统计期 " + summary.Period.From.Format(minute) +
+		" 至 " + summary.Until.Add(-1).In(stats.Beijing()).Format(minute) +
 		"，不含演练。" +
 		textIf(int64(len(summary.Missing)), strings.Join(summary.Missing, "、")+"没有完整应答，数据不全。") +
 		textIf(int64(len(summary.RetainedSince)), summary.RetainedSince+" 以前的告警已过保存期限，可能不全。")
@@ -151,7 +152,9 @@ func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printd
 func kindsTable(summary *stats.Summary) printdoc.Table {
 	t := printdoc.Table{Caption: "较多的告警类型", Columns: []string{"类型", "告警", "占比"}}
 	for _, k := range summary.Kinds {
-		t.Rows = append(t.Rows, []string{k.Name, printdoc.Count(k.Count), percent(k.Count, summary.Total[stats.Alerts])})
+		t.Rows = append(t.Rows, []string{
+			k.Name, printdoc.Count(k.Count), percent(k.Count, summary.Total[stats.Alerts]),
+		})
 	}
 	return t
 }

@@ -134,7 +134,10 @@ func numbers(summary *stats.Summary) (list []Number) {
 	return append(list,
 		Number{"办结率", percent(summary.Total[stats.Closed], summary.Total[stats.Tickets]), stats.Closed},
 		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: durationText(summary.Detect)}, Number{Name: "平均响应用时", Value: durationText(summary.Respond)},
+		Number{Name: "平均发现用时", Value: durationText(summary.Detect)}, Number{
+			Name:  "平均响应用时",
+			Value: durationText(summary.Respond),
+		},
 		Number{Name: "平均办结用时", Value: durationText(summary.Close)},
 	)
 }
@@ -222,13 +225,15 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 // suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
 // statistics, and leave any assessment to a person.
 func suggestOverview(summary *stats.Summary) string {
-	return "本期监测到告警 {告警} 条，" + textIf(summary.PreviousAlerts, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
+	return "本期监测到告警 {告警} 条，" + textIf(summary.PreviousAlerts, "比上期{比上期}，") +
+		"其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
 		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(summary.Total[stats.Warnings], "发布预警 {预警} 次。")
 }
 
 func suggestRegions(summary *stats.Summary) string {
 	return textIf(int64(len(summary.Regions)-1),
-		topRowsSentence("告警较多的是", summary.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents))
+		topRowsSentence("告警较多的是", summary.Regions, stats.Alerts)+
+			topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents))
 }
 
 func suggestUnits(summary *stats.Summary) string {

@@ -72,7 +72,8 @@ func periodNamed(name string, now time.Time) Period {
 		}
 		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // An error can be ignored: no period in the search below will match the name.
+	// An error can be ignored: no period in the search below will match the name.
+	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
 			return periodAt(kind, now)

@@ -124,7 +124,8 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(people, Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}.covers)
+	i := slices.IndexFunc(people,
+		Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}.covers)
 	if i < 0 {
 		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, decision.To.Name)
 	}
@@ -151,7 +152,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
-	case decision.Verb == Take && s.State == StateTaken && !action.Override, decision.Verb == Reopen && s.State == StateOpen,
+	case decision.Verb == Take && s.State == StateTaken && !action.Override,
+		decision.Verb == Reopen && s.State == StateOpen,
 		decision.Verb == Close && s.State == StateDone:
 		return nil, nil
 	case decision.Verb == Hand && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):

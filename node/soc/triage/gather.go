@@ -191,7 +191,9 @@ func (c *storeCache) load(
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
-	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool { return time.Since(result.at) > storeCacheTTL })
+	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool {
+		return time.Since(result.at) > storeCacheTTL
+	})
 	held := 0
 	for _, a := range c.results {
 		if a.scope == scope && a.from.Equal(s.from) && a.to.Equal(s.to) {

@@ -141,7 +141,9 @@ func (o *Orders) refreshActive() (err error) {
 	if err != nil {
 		return err
 	}
-	isInactive := func(a Act) bool { // Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the city from which it took over a county.
+	// Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the
+	// city from which it took over a county.
+	isInactive := func(a Act) bool {
 		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) ||
 			!a.Order.Until.After(now)
 	}

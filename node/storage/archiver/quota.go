@@ -206,7 +206,8 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 	if err != nil {
 		return fmt.Errorf("discarding the records of %s in %s: %w", target.owner, runRef(target.run), err)
 	}
-	m.cfg.Logger.Error("history: records are discarded to free space", "run", runRef(target.run).String(), "of", target.owner,
+	m.cfg.Logger.Error("history: records are discarded to free space", "run", runRef(target.run).String(),
+		"of", target.owner,
 		"reason", reason)
 	return nil
 }

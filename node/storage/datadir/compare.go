@@ -38,7 +38,11 @@ type comparison struct {
 // was recorded: a clean shutdown (stopped), a crash (crashed), another program (foreign), or only the node's own work
 // (running). The caller must hold mu.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
-	c := comparison{finding: finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace}, inventory: in, budget: budget}
+	c := comparison{
+		finding:   finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace},
+		inventory: in,
+		budget:    budget,
+	}
 	c.was, c.known = in.rec.Files[name]
 	info, err := os.Stat(in.path(name))
 	switch {

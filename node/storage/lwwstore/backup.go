@@ -62,7 +62,8 @@ func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error
 		key, r := s.decryptKey(item[0]), row(item[1])
 		lastChange := max(t.log.Sequence(), binary.BigEndian.Uint64(r.changeNumber()))
 		diskKey := s.encryptKey(key)
-		if err := errors.Join(s.replace(t, key, diskKey, t.items.Get(diskKey), r), t.log.SetSequence(lastChange)); err != nil {
+		if err := errors.Join(s.replace(t, key, diskKey, t.items.Get(diskKey), r),
+			t.log.SetSequence(lastChange)); err != nil {
 			return err
 		}
 		if r.live() && key.origin == s.cfg.Site {

@@ -93,7 +93,11 @@ func (c *Collection[T]) ForceDelete(key string) error {
 
 // ownEntry returns an entry whose origin is this site. compressed is the compressed JSON value, or nil for a deletion.
 func (c *Collection[T]) ownEntry(key string, compressed []byte) entry {
-	return entry{itemKey: itemKey{c.opts.Name, c.store.cfg.Site, key}, replicateUp: c.opts.ReplicateUp, compressed: compressed}
+	return entry{
+		itemKey:     itemKey{c.opts.Name, c.store.cfg.Site, key},
+		replicateUp: c.opts.ReplicateUp,
+		compressed:  compressed,
+	}
 }
 
 // Get reads one value.

@@ -255,7 +255,9 @@ func (s *Store) renewReferenced(now time.Time) (err error) {
 		}
 		list, listErr := s.oldestFirst(ev.opts.Name)
 		due := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
-		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.priorityOf(ev, &c) < Referenced })
+		list = slices.DeleteFunc(list, func(c candidate) bool {
+			return c.at > due || s.priorityOf(ev, &c) < Referenced
+		})
 		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-ev.opts.TTL/2).UnixNano(), now))
 		return true
 	})

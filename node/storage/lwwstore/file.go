@@ -426,7 +426,8 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
 			if r := row(t.items.Get(k)); !upward ||
 				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
-				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r), memorySize+r.memorySize()
+				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r),
+					memorySize+r.memorySize()
 			}
 			last = binary.BigEndian.Uint64(logKey)
 			logKey, k = c.Next()

@@ -55,7 +55,8 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 			int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
 		},
 	}
-	if strings.HasPrefix(origin, localSite) { // origin's code extends this site's: each direct child (two more digits) forms its own group
+	// origin's code extends this site's: each direct child (two more digits) forms its own group
+	if strings.HasPrefix(origin, localSite) {
 		groupDigits = len(localSite) + 2
 	}
 	// Sites below a county also share one counter with all sites whose codes have the same first groupDigits digits.
@@ -88,6 +89,7 @@ func estimateMemory(compressed []byte) int {
 			objects++
 		}
 	}
-	length, _ := s2.DecodedLen(compressed) // also for a damaged value, because the receiving store relies on this length
+	// also for a damaged value, because the receiving store relies on this length
+	length, _ := s2.DecodedLen(compressed)
 	return max(length, objects*objectBytes)
 }

@@ -52,7 +52,8 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
 	doc := s.cfg.Tree.Document()
 	childDigits := len(s.cfg.Site.Prefix()) + 2
-	for prefix := origin.Prefix(); len(prefix) > childDigits; origin = identity.Site(prefix + zeros[min(len(prefix), len(zeros)):]) {
+	for prefix := origin.Prefix(); len(prefix) > childDigits; origin = identity.Site(prefix +
+		zeros[min(len(prefix), len(zeros)):]) {
 		switch parent := doc.Place(origin).Parent; parent {
 		case s.cfg.Site:
 			return origin

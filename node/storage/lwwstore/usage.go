@@ -84,7 +84,8 @@ func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor)
 	growth := usageOf(key, r).minus(usageOf(key, old)).Bytes
 	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[totalIndex]
 	exempt := from != nil && !from.child || key.collection == cutoffCollection && totalIndex == ownSite
-	if exempt || limit == 0 || growth <= 0 || s.file.Load().totals[totalIndex].Load()+t.bytesAdded[totalIndex]+growth <= limit {
+	if exempt || limit == 0 || growth <= 0 ||
+		s.file.Load().totals[totalIndex].Load()+t.bytesAdded[totalIndex]+growth <= limit {
 		return true
 	}
 	s.overLimit[totalIndex].Add(1)

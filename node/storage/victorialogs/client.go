@@ -52,7 +52,13 @@ type client struct {
 	refused atomic.Uint64
 }
 
-func newClient(baseURL, node string, account uint32, cls classConfig, p *process, newEncryptor func() ValueEncryptor) *client {
+func newClient(
+	baseURL, node string,
+	account uint32,
+	cls classConfig,
+	p *process,
+	newEncryptor func() ValueEncryptor,
+) *client {
 	c := &client{
 		url:     strings.TrimSuffix(baseURL, "/"),
 		class:   cls,

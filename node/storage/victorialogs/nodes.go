@@ -130,7 +130,8 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 // numbers itself, so that the loss of one node does not block new events.
 type Ordered struct {
 	*Store
-	firstUnused [numClasses]atomic.Uint64 // by class: no storage node has this sequence number or a later one; 0 = not known
+	// by class: no storage node has this sequence number or a later one; 0 = not known
+	firstUnused [numClasses]atomic.Uint64
 }
 
 // Insert calls Store.Insert and tracks the highest sequence number sent.

@@ -272,7 +272,11 @@ func clip(s string, maxBytes int) string {
 
 // beginField writes a field's name.
 func (r *rowEncoder) beginField(name rankedName) {
-	r.spans = append(r.spans, fieldSpan{rank: name.rank, start: len(r.bytes), valueStart: len(r.bytes) + len(name.encoded)})
+	r.spans = append(r.spans, fieldSpan{
+		rank:       name.rank,
+		start:      len(r.bytes),
+		valueStart: len(r.bytes) + len(name.encoded),
+	})
 	r.bytes = append(r.bytes, name.encoded...)
 }
 

@@ -183,7 +183,8 @@ type State struct {
 	Free           int64         // free bytes on the volume
 	Alarm          bool          // the volume is fuller than DiskAlarm
 	Refused        uint64        // inserts that the engine did not accept
-	Dropped        uint64        // lower bound on rows that an embedded engine accepted and then dropped, from its warnings
+	// lower bound on rows that an embedded engine accepted and then dropped, from its warnings
+	Dropped uint64
 }
 
 // States returns the state of every storage.

@@ -23,8 +23,9 @@ const (
 
 	streamNamesMax   = 1000 // most field names in one stream; no row has more fields than this either
 	streamNamesUsual = 256  // usual limit; a block costs rows times names, so only wide rows get more
-	senderGroups     = 16   // senders are hashed into groups, so one that keeps using new names rarely fills another's stream
-	openStreamsMax   = 1024
+	// senders are hashed into groups, so one that keeps using new names rarely fills another's stream
+	senderGroups   = 16
+	openStreamsMax = 1024
 )
 
 // streamAssigner chooses the stream for rows with sender-defined field names. A stream's tag is random and is never

@@ -65,7 +65,8 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	}
 	value := entry.GetEqualFoldAttributeValue
 	return Person{
-		Subject:  cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))), strings.ToLower(entry.DN)),
+		Subject: cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))),
+			strings.ToLower(entry.DN)),
 		Name:     value(l.attribute()),
 		FullName: cmp.Or(value("displayName"), value("cn")),
 		Unit:     cmp.Or(value("department"), value("ou")),

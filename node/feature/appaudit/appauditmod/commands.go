@@ -102,7 +102,8 @@ func businessCheckCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
-			result, err := trial.Try(ctx, systems, business.Site{Worked: builtinPlan.Calendar().IsWorkday}, f.Args[1:], columns)
+			result, err := trial.Try(ctx, systems, business.Site{Worked: builtinPlan.Calendar().IsWorkday}, f.Args[1:],
+				columns)
 			progress.Done()
 			printReadErrors(e, result.Notes)
 			if err != nil {
@@ -110,14 +111,16 @@ func businessCheckCommand() command.Command {
 			}
 			// The output is a list, even if it is empty and nothing is printed.
 			f.Rows("")
-			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts, len(result.Findings))
+			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts,
+				len(result.Findings))
 			if len(result.Findings) == 0 {
 				return nil
 			}
 			return command.PrintAll(f, result.Findings, []string{"time", "check", "source", "about", "why…"},
 				func(finding behavior.Finding) []any {
 					return []any{
-						command.FormatTime(finding.Time), command.Word(finding.Scenario), finding.Source, finding.Entity, e.Message(finding.Why),
+						command.FormatTime(finding.Time), command.Word(finding.Scenario),
+						finding.Source, finding.Entity, e.Message(finding.Why),
 					}
 				})
 		},

@@ -215,7 +215,8 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	files, err := t.Files(mask)
 	if sourceAlert != nil && err == nil {
-		if !r.Unmasked { // Remove the fields that identify the person. The trace identifies them, as far as the export rules allow.
+		// Remove the fields that identify the person. The trace identifies them, as far as the export rules allow.
+		if !r.Unmasked {
 			sourceAlert.Entity = ""
 			sourceAlert.Line = ""
 			sourceAlert.SrcIP = ""

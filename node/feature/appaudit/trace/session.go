@@ -132,7 +132,8 @@ func shortID(id string) string {
 func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 	t.trace.rows[idOf(act.row)] = act.row
 	i := slices.IndexFunc(s.Steps, func(step Step) bool {
-		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database && step.Refused == act.Refused
+		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database &&
+			step.Refused == act.Refused
 	})
 	// Seeds may exceed the limit, up to twice as many steps.
 	if i < 0 && len(s.Steps) >= stepsMax && (!act.isSeed || len(s.Steps) >= 2*stepsMax) {

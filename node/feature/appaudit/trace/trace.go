@@ -179,7 +179,8 @@ func (t *Trace) Report(translate func(string) string) string {
 		}
 		for _, step := range s.Steps {
 			line(beijing.Format(step.At, time.TimeOnly),
-				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+step.Resource,
+				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+
+					step.Resource,
 				textIf(step.Acts > 1, fmt.Sprintf(translate("%d times"), step.Acts)),
 				textIf(step.Rows > 0, fmt.Sprintf(translate("%d rows"), step.Rows)),
 				textIf(step.Refused, translate("refused")), textIf(step.Inferred, translate("inferred")))

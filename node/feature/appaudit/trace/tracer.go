@@ -22,10 +22,11 @@ const (
 )
 
 const (
-	pageRows          = 5000
-	rowsMax           = 50_000 // rows read for one trace
-	sessionsMax       = 20
-	maxAnonymousSeeds = 5 // seeds without a user for which one is inferred; a seed is an action that a trace starts from
+	pageRows    = 5000
+	rowsMax     = 50_000 // rows read for one trace
+	sessionsMax = 20
+	// seeds without a user for which one is inferred; a seed is an action that a trace starts from
+	maxAnonymousSeeds = 5
 
 	week                = 7 * 24 * time.Hour
 	sessionSearchWindow = 12 * time.Hour // how long a session may extend before and after its seeds
@@ -91,7 +92,8 @@ func (t *Tracer) FromAlert(ctx context.Context, lead AlertLead) (*Trace, error) 
 	// If the alert's event gives no seeds, use the actions of its client address at that time.
 	for _, end := range lead.Ends {
 		if len(seeds) == 0 && end.IsValid() && !builder.system.Serves(end) {
-			seeds = builder.findMatching(ctx, "", end, "", lead.At.Add(-simultaneousWindow), lead.At.Add(simultaneousWindow))
+			seeds = builder.findMatching(ctx, "", end, "", lead.At.Add(-simultaneousWindow),
+				lead.At.Add(simultaneousWindow))
 		}
 	}
 	return builder.follow(ctx, seeds)

@@ -79,7 +79,8 @@ func (p *player) readExport(path string) ([]byte, error) {
 	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
 	// One JSON object per line is a log, not an export. So is other text with neither a table's extension nor its
 	// headings.
-	if isJSONObject && bytes.Contains(head, []byte("\n{")) || !isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
+	if isJSONObject && bytes.Contains(head, []byte("\n{")) ||
+		!isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))

@@ -55,7 +55,7 @@ type Hooks struct {
 
 // New returns the module, not yet open.
 func New(
-	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module, 
+	policy *policymod.Module, enrich *enrichmod.Module, events *eventsmod.Module, detection *detectionmod.Module,
 	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
 	m := &Module{

@@ -154,7 +154,9 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 		Need:    user.RightIssue,
 		Summary: "File an authorisation, or with its id and version change it",
 	},
-		func(ctx context.Context, service *assets.Service, in *api.Body[scanpermit.Permit]) (*scanpermit.Permit, error) {
+		func(
+			ctx context.Context, service *assets.Service, in *api.Body[scanpermit.Permit],
+		) (*scanpermit.Permit, error) {
 			return service.Permits.Save(ctx, in.Body)
 		})
 	handleInventory(r, svc, api.Operation{

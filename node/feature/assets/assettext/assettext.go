@@ -139,7 +139,9 @@ func (te Text) Address(address Address) (out string) {
 			}
 		})
 	return out + te.T("\nConnections from it in the last day\n") +
-		Table(te, address.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
+		Table(te, address.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any {
+			return []any{v.Value, v.Count}
+		}) +
 		te.Facts("incomplete", te.Message(address.Missing))
 }
 
@@ -154,7 +156,8 @@ func (te Text) internalAsset(r *assets.Row) string {
 		"scanned", FormatTime(m.Scanned),
 	)
 	if r.Vulnerabilities.Count > 0 {
-		out += te.Facts("weaknesses", te.Sprintf("%d, the worst %s", r.Vulnerabilities.Count, level(r.Vulnerabilities.Level)))
+		out += te.Facts("weaknesses",
+			te.Sprintf("%d, the worst %s", r.Vulnerabilities.Count, level(r.Vulnerabilities.Level)))
 	}
 	out += te.T("\nServices\n") +
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},

@@ -62,7 +62,9 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result bann
 	if payload == "" {
 		return result, nil
 	}
-	if err := p.withConn(ctx, to, func(conn net.Conn) { result = readBanner(conn, payload) }); err != nil || !result.mayNeedTLS {
+	if err := p.withConn(ctx, to, func(conn net.Conn) {
+		result = readBanner(conn, payload)
+	}); err != nil || !result.mayNeedTLS {
 		return result, err
 	}
 	err = p.withConn(ctx, to, func(conn net.Conn) {

@@ -126,7 +126,8 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 				key += text.T(" (unread)")
 			}
 			return []any{
-				key, row.Instances, row.Public, row.Flows, row.Bytes, row.Alerts[0], row.Alerts[1], row.Alerts[2], row.Alerts[3],
+				key, row.Instances, row.Public, row.Flows,
+				row.Bytes, row.Alerts[0], row.Alerts[1], row.Alerts[2], row.Alerts[3],
 			}
 		}) + "\n"
 	}

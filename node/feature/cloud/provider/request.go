@@ -46,7 +46,9 @@ func (e *cloudError) Error() string {
 
 // do makes a call, and retries while the cloud throttles. A response without the top-level field requiredField is an
 // error. sign builds a new request for each attempt, because Alibaba accepts a nonce only once.
-func (c *client) do(ctx context.Context, action, requiredField string, sign func() (*http.Request, error)) (value, error) {
+func (c *client) do(
+	ctx context.Context, action, requiredField string, sign func() (*http.Request, error),
+) (value, error) {
 	c.pace.mu.Lock()
 	defer c.pace.mu.Unlock()
 	pause := callPause

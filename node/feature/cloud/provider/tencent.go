@@ -20,7 +20,9 @@ type tencent struct{ *client }
 
 type object = map[string]any
 
-func (t tencent) call(ctx context.Context, service, version, action, requiredField string, parameters object) (value, error) {
+func (t tencent) call(
+	ctx context.Context, service, version, action, requiredField string, parameters object,
+) (value, error) {
 	body, err := json.Marshal(parameters)
 	if err != nil {
 		return value{}, err
@@ -144,7 +146,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 			},
 		}
 	}
-	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", timeFilter("Create", to)),
+	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList",
+		"MalWareList", timeFilter("Create", to)),
 		func(v value) Finding {
 			return Finding{
 				ID:       v.text("Id"),

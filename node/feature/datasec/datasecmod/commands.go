@@ -103,7 +103,8 @@ func dataSearchCommand() command.Command {
 						progress.Done()
 						return printDataSources(f, matching)
 					default:
-						progress.Show("%s: %s, %s …", f.Args[0], command.Word(matching[0].State), command.FormatAge(began))
+						progress.Show("%s: %s, %s …", f.Args[0], command.Word(matching[0].State),
+							command.FormatAge(began))
 						time.Sleep(300 * time.Millisecond)
 					}
 				}

@@ -76,7 +76,9 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			// Missing notifications or duty officers do not make the site blind, because its alerts still reach the
 			// sites above.
 			add(s.ID, api.SiteBlind, s.Source)
-		case slices.ContainsFunc(impaired, func(spot api.BlindSpot) bool { return spot.ID == s.ID && spot.Source == s.Source }):
+		case slices.ContainsFunc(impaired, func(spot api.BlindSpot) bool {
+			return spot.ID == s.ID && spot.Source == s.Source
+		}):
 			add(s.ID, api.SiteDegraded, s.Source)
 		default:
 			add(s.ID, api.SiteWarning, s.Source)

@@ -182,11 +182,15 @@ func commands() []command.Command {
 }
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
-	out := doctor.Node{Rules: m.Users.Rules(), CryptoModule: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
-		{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
-		{Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()},
-		{Kind: "root", Until: m.Cred.Root().NotAfter()},
-	}}
+	out := doctor.Node{
+		Rules:        m.Users.Rules(),
+		CryptoModule: m.Cred.SiteKey().Holder().Module(),
+		Certificates: []api.Expiry{
+			{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
+			{Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()},
+			{Kind: "root", Until: m.Cred.Root().NotAfter()},
+		},
+	}
 	if c := m.Config.Console; c.Listen != "" && !c.Plain {
 		if until, err := m.CA.Expires(); err == nil { // on error, the node's health check reports the cause
 			out.Certificates = append(out.Certificates, api.Expiry{Kind: "console", Until: until})

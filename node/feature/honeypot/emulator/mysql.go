@@ -91,7 +91,8 @@ func (m *mysql) query(text string) {
 	// The result set is the column count (1), the definition of one VARCHAR column, EOF, the rows, and EOF.
 	packets := []string{
 		"\x01",
-		lengthPrefixed("def") + "\x00\x00\x00" + lengthPrefixed(column) + "\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
+		lengthPrefixed("def") + "\x00\x00\x00" + lengthPrefixed(column) +
+			"\x00" + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00",
 		mysqlEOF,
 	}
 	for _, row := range rows {

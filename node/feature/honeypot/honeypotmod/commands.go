@@ -141,7 +141,8 @@ func honeypotConnectionsCommand() command.Command {
 				return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"},
 					func(conn honeypot.Connection) []any {
 						return []any{
-							conn.ID, command.FormatTime(conn.Began), conn.Source, conn.Honeypot, command.Word(conn.Action), conn.Summary,
+							conn.ID, command.FormatTime(conn.Began), conn.Source,
+							conn.Honeypot, command.Word(conn.Action), conn.Summary,
 						}
 					})
 			}
@@ -156,7 +157,8 @@ func honeypotShowCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				conn, err := HoneypotConnection(ctx, c, f.Args[0])
 				return command.Present(f, conn, err, func(conn honeypot.Connection) string {
-					s := f.Sprintf("%s at %s (%s), %s\n", conn.Source, conn.Honeypot, conn.Service, command.FormatTime(conn.Began))
+					s := f.Sprintf("%s at %s (%s), %s\n", conn.Source, conn.Honeypot, conn.Service,
+						command.FormatTime(conn.Began))
 					for _, l := range conn.Lines {
 						s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
 					}

@@ -22,7 +22,8 @@ func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
 // Hosts lists hosts, the worst first.
 func Hosts(ctx context.Context, c *api.Client, filter hosts.Filter) (hosts.Page, error) {
 	return api.Get[hosts.Page](ctx, c, routeHosts,
-		api.Values("q", filter.Text, "state", filter.State, "lacks", filter.Lacks, "fails", filter.Fails, "offset", strconv.Itoa(filter.Offset),
+		api.Values("q", filter.Text, "state", filter.State, "lacks", filter.Lacks, "fails", filter.Fails,
+			"offset", strconv.Itoa(filter.Offset),
 			"limit", strconv.Itoa(filter.Limit)))
 }
 

@@ -109,7 +109,8 @@ func (g securityGroup) findLeak() string {
 		} else if strings.Contains(r.peer, ".") {
 			families = families[:1]
 		}
-		if r.allow && slices.ContainsFunc(families, func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }) {
+		if r.allow &&
+			slices.ContainsFunc(families, func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }) {
 			direction := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
 			return fmt.Sprintf("allows %s %.100q: remove that rule", direction,
 				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))

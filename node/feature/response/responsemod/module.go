@@ -128,7 +128,8 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return command.WithOrder(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
-		responseActCommand("block", "have devices block an attacker"), responseActCommand("isolate", "have devices cut a host off"),
+		responseActCommand("block", "have devices block an attacker"),
+		responseActCommand("isolate", "have devices cut a host off"),
 		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 

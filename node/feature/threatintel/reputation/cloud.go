@@ -53,7 +53,11 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 		calls = a.calls["file"]
 	}
 	if calls == nil {
-		return Answer{Source: source, State: "refused", Why: "it is not asked about values of the kind " + observable.Kind}
+		return Answer{
+			Source: source,
+			State:  "refused",
+			Why:    "it is not asked about values of the kind " + observable.Kind,
+		}
 	}
 	endpoint.Header = a.header
 	if a.parameter != "" {
@@ -68,7 +72,8 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	facts := map[string][]string{}
 	for i, c := range calls {
 		body, _, err := conn.Get(ctx,
-			strings.TrimSuffix(endpoint.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)+keyParam,
+			strings.TrimSuffix(endpoint.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)+
+				keyParam,
 			"application/json")
 		if err == nil {
 			err = a.read(c, body, facts)

@@ -283,7 +283,8 @@ func (l *leader) applyRules(ctx context.Context) error {
 		return err
 	}
 	return l.runIfChanged("rules", [...]any{
-		snap.changes, snap.decisionsChange, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), currentPeriod(),
+		snap.changes, snap.decisionsChange, changed,
+		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), currentPeriod(),
 	}, func() error {
 		return l.commit(ctx, "candidates", "decided by rule", snap.ruleChanges(rules))
 	})
@@ -297,7 +298,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
-		} else if reports := s.activeReports(id); reports == nil || old.Rule != "" && s.decideByRules(rules, reports) == nil {
+		} else if reports := s.activeReports(id); reports == nil ||
+			old.Rule != "" && s.decideByRules(rules, reports) == nil {
 			q.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}

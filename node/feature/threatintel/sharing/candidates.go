@@ -21,7 +21,8 @@ const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
 	StateRejected = "rejected"
-	StateHeld     = "held"     // held back by a guard, which keeps protected values, such as the site's own, from being marked as malicious
+	// held back by a guard, which keeps protected values, such as the site's own, from being marked as malicious
+	StateHeld     = "held"
 	StateOwn      = "own"      // a lesson of this site
 	StateReceived = "received" // a lesson from above
 )

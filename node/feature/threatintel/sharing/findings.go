@@ -97,7 +97,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
 	// Skip a finding that was reported recently, or that is older than its withdrawal. Version is a timestamp.
-	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
+	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval,
+		old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
 		return
 	case live:
 		o.Since = old.Since

@@ -260,25 +260,26 @@ func (l *leader) publish(ctx context.Context) error {
 	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && outboxChange == 0 {
 		return err
 	}
-	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0}, func() error {
-		behind, err := l.isBehind(issue.Key{
-			Issuer: l.cfg.Site,
-			Kind:   threatintel.DocumentKind,
-			Name:   threatintel.DocumentName,
+	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
+		func() error {
+			behind, err := l.isBehind(issue.Key{
+				Issuer: l.cfg.Site,
+				Kind:   threatintel.DocumentKind,
+				Name:   threatintel.DocumentName,
+			})
+			if behind && len(reports) > 0 {
+				err = l.cfg.Intel.Republish(ctx)
+			}
+			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
+			behind, lessonsErr := l.isBehind(key)
+			if behind {
+				return errors.Join(err, l.publishLessons(ctx, key, true))
+			}
+			return errors.Join(err, lessonsErr,
+				l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
+					return l.publishLessons(ctx, key, false)
+				}))
 		})
-		if behind && len(reports) > 0 {
-			err = l.cfg.Intel.Republish(ctx)
-		}
-		key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-		behind, lessonsErr := l.isBehind(key)
-		if behind {
-			return errors.Join(err, l.publishLessons(ctx, key, true))
-		}
-		return errors.Join(err, lessonsErr,
-			l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
-				return l.publishLessons(ctx, key, false)
-			}))
-	})
 }
 
 // publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version or

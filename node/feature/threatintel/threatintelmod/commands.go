@@ -67,7 +67,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			if update.Refusal != "" {
 				return accountLines(f.Env, update.Account, update.Table)
 			}
-			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) + accountLines(f.Env, update.Account, update.Table) +
+			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) +
+				accountLines(f.Env, update.Account, update.Table) +
 				LossLines(f.Env, update.Losses)
 		}); err != nil {
 			return err

@@ -135,9 +135,12 @@ func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		LongRunning: true,
 		BodyMax:     IntelFileBytesMax*4/3 + 4<<10,
 		Summary:     "Take a file into the library",
-	}, func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import]) (threatintel.Update, error) {
-		return intel.Import(ctx, in.Body)
-	})
+	},
+		func(
+			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import],
+		) (threatintel.Update, error) {
+			return intel.Import(ctx, in.Body)
+		})
 	handleIntel(r, svc, api.Operation{
 		Method:   "POST",
 		Path:     RouteIntel + "/export",

@@ -71,7 +71,8 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 		func(ctx context.Context, in *api.Body[updates.UpdateKey]) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Trust(ctx, in.Body, true))
 		})
-	api.Handle(router, tag, change("DELETE", RouteUpdateKeys+"/{fingerprint}", "distrust-update-key", "Stop trusting a key"),
+	api.Handle(router, tag,
+		change("DELETE", RouteUpdateKeys+"/{fingerprint}", "distrust-update-key", "Stop trusting a key"),
 		func(ctx context.Context, in *keyInput) (struct{}, error) {
 			return struct{}{}, api.StoreProblem(svc.Trust(ctx, updates.UpdateKey{Fingerprint: in.Fingerprint}, false))
 		})

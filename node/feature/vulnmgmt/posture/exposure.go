@@ -193,7 +193,8 @@ func (sn *snapshot) timeline(s *assetState, target subject) (times Timeline, wor
 	}
 	for _, g := range s.alerts {
 		// Any sign of a breach after the first attack counts, whichever rule raised it.
-		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) && indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
+		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) &&
+			indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
 			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
 		}
 	}

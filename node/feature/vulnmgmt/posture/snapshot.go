@@ -157,7 +157,8 @@ func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
 	s := &assetState{Asset: a, assetKey: key}
 	s.marks.Set(risk.Important, a.Important())
 	s.marks.Set(risk.Exposed, a.Exposed(0))
-	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid()) // the directory lists only addresses, not names
+	// the directory lists only addresses, not names
+	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid())
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
 	sn.byKey[key], sn.assets = s, append(sn.assets, s)
@@ -190,13 +191,18 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 		// risk.Weak marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
 		s.marks.Set(risk.Weak, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
-		s.marks.Set(risk.Untended, vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
+		s.marks.Set(risk.Untended,
+			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
 		insertAt := len(s.openings)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
 			s.worst, insertAt = vulnerability, 0
 		}
 		if vulnerability.GivesRemoteAccess() {
-			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{ID: vulnerability.ID(), Port: vulnerability.Port, Exposed: vulnerability.Exposed})
+			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{
+				ID:      vulnerability.ID(),
+				Port:    vulnerability.Port,
+				Exposed: vulnerability.Exposed,
+			})
 		}
 	}
 }

@@ -101,7 +101,8 @@ func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 
 // State formats the current state of a vulnerability.
 func (te Text) State(row vulnmgmt.Row) string {
-	return joinWords(te.Sprintf("%s on %s is %s", title(&row), hostPort(row.Host, row.Port), command.Word(row.State))) + "\n"
+	return joinWords(te.Sprintf("%s on %s is %s", title(&row), hostPort(row.Host, row.Port),
+		command.Word(row.State))) + "\n"
 }
 
 // Vulnerability formats the details of one vulnerability.

@@ -44,8 +44,9 @@ type Attachment struct {
 	Name  string    `json:"name,omitempty"`  // the extension that marks it as a document
 	Guess bool      `json:"guess,omitempty"` // not yet known to be a file
 	Tried time.Time `json:"tried,omitzero"`
-	Sum   []byte    `json:"sum,omitempty"`   // hash of content that need not be read again
-	Holds string    `json:"holds,omitempty"` // counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
+	Sum   []byte    `json:"sum,omitempty"` // hash of content that need not be read again
+	// counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
+	Holds string `json:"holds,omitempty"`
 	// Unread is the reason why the file was not read completely, or "".
 	Unread string `json:"unread,omitempty"`
 }
@@ -158,7 +159,8 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 		// Guess only at a few same-host links of a linked page, and not at obvious pages or at links that the front
 		// page has too.
 		if guess &&
-			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) || frontLinks[target] ||
+			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) ||
+				frontLinks[target] ||
 				guesses == guessesMax) {
 			continue
 		}
@@ -166,7 +168,8 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 		if guess {
 			guesses++
 		}
-		if a := known.findOrAddAttachment(target, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
+		if a := known.findOrAddAttachment(target,
+			address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
 			a.Name = documentExtension(r)
 			a.Guess = guess
 			if !sameOwner {

@@ -24,7 +24,8 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 		if !shown || r.URL.Host != p.URL.Host || seen[r.URL.RequestURI()] || !isSafeToFetch(r.URL) {
 			continue
 		}
-		attachmentRef := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // the text means "attachment", and makes mayBeFile accept the link
+		// the text means "attachment", and makes mayBeFile accept the link
+		attachmentRef := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"}
 		if documentExtension(r) != "" {
 			combined.Refs = append(combined.Refs, attachmentRef)
 			continue

@@ -196,7 +196,8 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 		}
 	}
 	if found == nil {
-		return api.Problemf(api.CodeNotFound, "see: fengsui "+k.commandName+" list", "this node has none called %q", f.Args[0])
+		return api.Problemf(api.CodeNotFound, "see: fengsui "+k.commandName+" list", "this node has none called %q",
+			f.Args[0])
 	}
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }

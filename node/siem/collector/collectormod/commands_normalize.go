@@ -255,7 +255,8 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
-		table.Row(filepath.Base(file), c.Lines, c.AllFieldsCorrect, c.SeverityCorrect, c.CorrectFields, c.ExpectedFields)
+		table.Row(filepath.Base(file), c.Lines, c.AllFieldsCorrect, c.SeverityCorrect, c.CorrectFields,
+			c.ExpectedFields)
 		total.merge(c)
 	}
 	if *f.JSON {
@@ -263,7 +264,8 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			return err
 		}
 	} else {
-		table.Row(command.Word("all"), total.Lines, total.AllFieldsCorrect, total.SeverityCorrect, total.CorrectFields, total.ExpectedFields)
+		table.Row(command.Word("all"), total.Lines, total.AllFieldsCorrect, total.SeverityCorrect, total.CorrectFields,
+			total.ExpectedFields)
 		if err := table.Print(e.Stdout); err != nil {
 			return err
 		}

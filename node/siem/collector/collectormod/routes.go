@@ -220,6 +220,7 @@ func collectRoutes(
 		Summary: "Remove " + noun + "; what it has collected stays",
 	},
 		func(ctx context.Context, in *nameInput) (struct{}, error) {
-			return struct{}{}, auditChange(ctx, router, "remove-"+idSuffix, in.Name, nil, remove(settings, ctx, in.Name))
+			return struct{}{}, auditChange(ctx, router, "remove-"+idSuffix, in.Name, nil,
+				remove(settings, ctx, in.Name))
 		})
 }

@@ -176,7 +176,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			return nil
 		}
 	}
-	ownerLastSeen, ownedSince := time.Now(), time.Time{} // when the owner was last seen alive; since when this node is the owner
+	// when the owner was last seen alive; since when this node is the owner
+	ownerLastSeen, ownedSince := time.Now(), time.Time{}
 	for {
 		a, err := in.assignment()
 		if err != nil {

@@ -88,7 +88,8 @@ Each rule that matched is one line: level, events, files, id, title.
 				return err
 			}
 			cfg.Rules, cfg.Logs, cfg.JSON = rules, files, *f.JSON
-			for _, path := range f.Args { // A shell glob yields many paths. Each is a rule or a log, depending on its name.
+			// A shell glob yields many paths. Each is a rule or a log, depending on its name.
+			for _, path := range f.Args {
 				if sigma.IsRule(path) {
 					cfg.Rules = append(cfg.Rules, path)
 				} else {
@@ -190,7 +191,13 @@ func scenarioTryCommand() command.Command {
 			}
 			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"},
 				func(finding behavior.Finding) []any {
-					return []any{command.FormatTime(finding.Time), finding.Scenario, finding.Source, cmp.Or(finding.Entity, finding.Target), finding.Why}
+					return []any{
+						command.FormatTime(finding.Time),
+						finding.Scenario,
+						finding.Source,
+						cmp.Or(finding.Entity, finding.Target),
+						finding.Why,
+					}
 				})
 		},
 	}

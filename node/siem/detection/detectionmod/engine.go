@@ -26,7 +26,8 @@ func (m *Module) openEngine() error {
 	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
 	m.dryRunner.Options.Names = nil
-	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
+	// A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
+	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
 		m.Rules.Values, err = sigma.ReadValues(file)

@@ -23,7 +23,8 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
 		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
 			(m.lists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
-			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer, verdict.Reason)
+			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
+				verdict.Reason)
 		}
 	}
 	return telemetry.OK, ""

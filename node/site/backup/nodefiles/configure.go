@@ -42,7 +42,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
 	// This value was written as a default for new sites and is not a user's choice, so it must not override the backup.
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(existing.Keys, "capture.external_net") == "any" {
+	if bytes.Contains(before, []byte(config.NewSiteDefaults)) &&
+		textOf(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
 		})

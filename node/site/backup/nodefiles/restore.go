@@ -144,7 +144,8 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 		err = nil
 	}
 	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
-		textOf(r.Config.Keys, "advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+		textOf(r.Config.Keys,
+			"advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
 		r.AddMissing("hosts",
 			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
 			countByCollection["hosts"], old)

@@ -250,7 +250,8 @@ func (p *pairDetector) add(number int, line string, l parsedLine) {
 	}
 	a := l.prefixes[0]
 	b := l.prefixes[len(l.prefixes)-1]
-	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond || a.Addr().IsPrivate() != b.Addr().IsPrivate()
+	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond ||
+		a.Addr().IsPrivate() != b.Addr().IsPrivate()
 	p.firstLine = cmp.Or(p.firstLine, number)
 	p.pairLines = p.pairLines + 1
 	p.lastSecond = b

@@ -171,7 +171,8 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
 		// own heading reads like a label for blocking. A column of victims or targets does not compete.
 		case c.Field == "" &&
-			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) &&
+			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] ||
+				labelPattern.MatchString(normalizeLine(c.Heading))) &&
 			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
 			others = append(others, c.Heading)
 		}

@@ -287,7 +287,10 @@ without it the command fails when anything is untrue or stray.
 			e.Notef("nodes that answered: %d; findings: %d\n", d.Nodes, len(d.Findings))
 			if err := command.PrintAll(f, d.Findings, []string{"site", "node", "policy", "finding", "detail…"},
 				func(finding api.DriftFinding) []any {
-					return []any{finding.Site, finding.Node, finding.Document, command.Word(finding.Finding), e.Message(finding.Detail)}
+					return []any{
+						finding.Site, finding.Node,
+						finding.Document, command.Word(finding.Finding), e.Message(finding.Detail),
+					}
 				}); err != nil {
 				return err
 			}

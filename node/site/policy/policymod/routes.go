@@ -72,7 +72,9 @@ const RouteOverrides = api.Prefix + "/rule-overrides"
 
 // preview builds the policy body of a request, and compares it with the version that it would replace. Files that
 // cannot be converted are not an error here. Instead, the result describes their columns.
-func preview(ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
+func preview(
+	ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest,
+) (api.PolicyChanges, error) {
 	unpacked, err := editor.Unpack(ctx, r)
 	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: unpacked.Refusal}
 	if err == nil && unpacked.Refusal == "" {

@@ -142,7 +142,9 @@ func (svc *Service) readGate(
 	if err != nil {
 		return nil, false, err
 	}
-	reader = reader.withSites(slices.DeleteFunc(reader.all, func(site api.TopologySite) bool { return site.ThirdParty }))
+	reader = reader.withSites(slices.DeleteFunc(reader.all, func(site api.TopologySite) bool {
+		return site.ThirdParty
+	}))
 	st, err := reader.status(history)
 	if err != nil {
 		return nil, false, err

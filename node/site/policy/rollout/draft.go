@@ -194,7 +194,9 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 		other := issue.KeyOf(doc.GetHeader())
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
 		if t.Withdrawn &&
-			slices.ContainsFunc(needs[other], func(version *wire.DocumentVersion) bool { return issue.KeyOf(version) == key }) {
+			slices.ContainsFunc(needs[other], func(version *wire.DocumentVersion) bool {
+				return issue.KeyOf(version) == key
+			}) {
 			return api.Problemf(api.CodeConflict,
 				"withdraw the dependent policy first, or reissue it without the dependency",
 				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)

@@ -199,6 +199,7 @@ func (g *gate) pendingSites() *wire.Reading {
 		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})
 	return g.countSites(measureStalled, func(s api.PolicySite) bool {
-		return g.isInLatestWave(s) && (!tried || isPending(s.State) || slices.ContainsFunc(g.vitals(s.Site), watchedTooBriefly))
+		return g.isInLatestWave(s) &&
+			(!tried || isPending(s.State) || slices.ContainsFunc(g.vitals(s.Site), watchedTooBriefly))
 	})
 }

@@ -323,7 +323,9 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	if worst != nil {
 		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At),
 			cmp.Or(worst.InForce, out.Holds)
-		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !reported[n.Name] })
+		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
+			return n.Alive && !reported[n.Name]
+		})
 		if hasUnreportedNode && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
 		}

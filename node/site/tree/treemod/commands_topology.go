@@ -103,7 +103,9 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 			if err := o.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return o.submit(ctx, doneMessage, func(tree api.TopologySite) string { return moveBlocker(tree, o.Site, o.To) })
+			return o.submit(ctx, doneMessage, func(tree api.TopologySite) string {
+				return moveBlocker(tree, o.Site, o.To)
+			})
 		},
 	}
 }

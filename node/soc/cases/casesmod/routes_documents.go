@@ -66,7 +66,9 @@ func HandleFile[I any](
 		case spreadsheet.CSV, spreadsheet.XLSX:
 			mediaType = spreadsheet.MediaType(format)
 		}
-		return &fileResponse{mediaType, mime.FormatMediaType(disposition, map[string]string{"filename": name}), content}, nil
+		return &fileResponse{
+			mediaType, mime.FormatMediaType(disposition, map[string]string{"filename": name}), content,
+		}, nil
 	})
 }
 

@@ -52,7 +52,8 @@ func Brief(w io.Writer, v *cases.View) error {
 // Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.nextActions(v))
+	return p.write(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v),
+		p.nextActions(v))
 }
 
 // Fields writes the fields of a form.

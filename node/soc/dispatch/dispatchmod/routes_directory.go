@@ -194,9 +194,10 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Need:    user.RightLook,
 		Summary: "A table of " + plural + " to fill in",
 	}
-	huma.Register(r.Huma, template.Describe(tag), func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
-		return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
-	})
+	huma.Register(r.Huma, template.Describe(tag),
+		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
+			return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
+		})
 	export := api.Operation{
 		Method:   "POST",
 		Path:     path + "/export",

@@ -87,7 +87,8 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 	t := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles")
 	name := nameResolver(c)
 	for _, person := range c.Persons {
-		t.Row(person.ID, person.Version, person.Name, name("unit", person.Unit), person.Phone, person.Mail, person.Account, p.filingRole(person.Filed),
+		t.Row(person.ID, person.Version, person.Name, name("unit", person.Unit), person.Phone, person.Mail,
+			person.Account, p.filingRole(person.Filed),
 			name("person", person.Deputy), name("role", person.Roles...))
 	}
 	return p.render(t)

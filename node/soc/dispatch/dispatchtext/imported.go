@@ -51,7 +51,8 @@ func (p Printer) Imported(kind string, result directory.Imported, typed bool) st
 		b.WriteString(p.Sprintf("to undo it: fengsui directory undo %s %s\n", kind, result.Undo))
 	}
 	return b.String() +
-		p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", result.Added, result.Changed, result.Unchanged, result.Bad)
+		p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", result.Added, result.Changed, result.Unchanged,
+			result.Bad)
 }
 
 // Undone formats the result of undoing an import: the entries that remain, and the counts.

@@ -138,7 +138,8 @@ func containsWhole(text, part string) bool {
 		}
 		at += skip
 		continuesBefore := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
-		if continuesAfter := digit(part, len(part)-1) && digit(text, at+len(part)); !continuesBefore && !continuesAfter {
+		if continuesAfter := digit(part, len(part)-1) &&
+			digit(text, at+len(part)); !continuesBefore && !continuesAfter {
 			return true
 		}
 	}

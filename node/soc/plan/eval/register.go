@@ -126,7 +126,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		if i, ok := recordByPeriod[run.Period]; ok {
 			run.met, run.Met = []int{i}, ev.events[i].At
 		} else if r.During == "" && run.Due.Ends().Before(ev.since) {
-			if next := nextPeriod(r.Each, day); next.After(last) { // This period is waived. Include the next one, so that a new site sees when its first record is due.
+			// This period is waived. Include the next one, so that a new site sees when its first record is due.
+			if next := nextPeriod(r.Each, day); next.After(last) {
 				last = next
 			}
 			continue

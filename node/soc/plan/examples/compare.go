@@ -90,12 +90,16 @@ func (c *comparison) checkClocks(e *Expect) {
 	}
 	late := func(clock eval.Clock) bool { return clock.Late(c.result.Now) }
 	for _, want := range e.Missing {
-		if !slices.ContainsFunc(all, func(clock eval.Clock) bool { return late(clock) && c.matchesClock(want, clock, clock.Open) }) {
+		if !slices.ContainsFunc(all, func(clock eval.Clock) bool {
+			return late(clock) && c.matchesClock(want, clock, clock.Open)
+		}) {
 			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, all))
 		}
 	}
 	for _, unwanted := range e.NotMissing {
-		if slices.ContainsFunc(all, func(clock eval.Clock) bool { return late(clock) && c.matchesClock(unwanted, clock, clock.Open) }) {
+		if slices.ContainsFunc(all, func(clock eval.Clock) bool {
+			return late(clock) && c.matchesClock(unwanted, clock, clock.Open)
+		}) {
 			c.addDiff("missed: %s", unwanted)
 		}
 	}
@@ -106,11 +110,13 @@ func (c *comparison) checkClocks(e *Expect) {
 func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(expected.To, expected.ToAny)
-	return emptyOrEqual(expected.What, clock.What) && same(roleName(c.plan, expected.From), clock.From) && same(expected.Via, clock.Via) &&
+	return emptyOrEqual(expected.What, clock.What) && same(roleName(c.plan, expected.From), clock.From) &&
+		same(expected.Via, clock.Via) &&
 		same(expected.Clause, clock.Clause) &&
 		(expected.ToAny == nil || clock.Any) && (expected.Optional == nil || *expected.Optional == clock.May) &&
 		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
-		sameTime(expected.Start, plan.Due{At: clock.Start}) && sameTime(expected.Due, clock.Due) && sameTime(expected.Remind, clock.Remind) &&
+		sameTime(expected.Start, plan.Due{At: clock.Start}) && sameTime(expected.Due, clock.Due) &&
+		sameTime(expected.Remind, clock.Remind) &&
 		same(expected.Day+expected.Month+expected.Year, clock.Period)
 }
 

@@ -144,7 +144,8 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 		row.Name, answer = fact.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
 		if len(c.In) > 0 {
 			answer = join("或",
-				" or ", slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })...)
+				" or ",
+				slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })...)
 		}
 	}
 	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})

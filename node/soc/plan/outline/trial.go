@@ -60,7 +60,9 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	// there is no such row.
 	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
 		return r.Level == v.Level &&
-			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool { return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false")) })
+			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool {
+				return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false"))
+			})
 	})
 	for _, x := range v.Clocks {
 		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON

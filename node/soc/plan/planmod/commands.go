@@ -272,7 +272,8 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 			start = clock.Start.Format("01-02 15:04")
 		}
 		clocks.Row(clock.What.ZH, cmp.Or(p.ChineseName("role", clock.From), "-"), roleNames(p, clock.To),
-			p.ChineseName("via", clock.Via), start, dueText(p, clock.Due), clockState(e, clock, result.Now), clock.Clause)
+			p.ChineseName("via", clock.Via), start, dueText(p, clock.Due), clockState(e, clock, result.Now),
+			clock.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
 		return err

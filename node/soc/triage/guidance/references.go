@@ -26,7 +26,8 @@ var (
 	cveValue  = regexp.MustCompile(`^(?i:CVE-|CAN-)?(\d{4}-\d{4,7})$`)
 	digits    = regexp.MustCompile(`^\d{1,10}$`)
 	digest    = regexp.MustCompile(`^[0-9a-fA-F]{32,64}$`)
-	scheme    = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`) // a colon followed by a digit begins a port, so it does not end a scheme
+	// a colon followed by a digit begins a port, so it does not end a scheme
+	scheme = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`)
 )
 
 // catalogues holds the reference kinds whose value is an ID that is appended to a base URL.

@@ -137,7 +137,8 @@ func triageAttacksCommand() command.Command {
 				err = errors.Join(err, printAttack(f, &a))
 			}
 			e.Printf("%d alerts in %d groups: %d attacks, and %d groups beside them (%.1f : 1)\n",
-				all.Alerts, all.Groups, all.Total, all.Uncorrelated, float64(all.Alerts)/float64(max(all.Total+all.Uncorrelated, 1)))
+				all.Alerts, all.Groups, all.Total, all.Uncorrelated,
+				float64(all.Alerts)/float64(max(all.Total+all.Uncorrelated, 1)))
 			return err
 		},
 	}
@@ -405,7 +406,8 @@ The audit logs of both sites record who asked, and why.
 			}
 			for _, event := range evidence.Events {
 				rows = append(rows,
-					"event", event["@timestamp"]+" "+cmp.Or(event["event.original"], event["message"], event["event.id"]))
+					"event",
+					event["@timestamp"]+" "+cmp.Or(event["event.original"], event["message"], event["event.id"]))
 			}
 			return command.PrintPairs(e.Stdout, rows...)
 		},

@@ -82,7 +82,8 @@ func (m *Module) openTriage() error {
 	m.Service = adapter
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
 		m.detection.Suppressions.SuppressedCount)
-	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", adapter.acts.Refused)
+	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.",
+		adapter.acts.Refused)
 	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", adapter.acts.Shed)
 	return nil
 }

@@ -20,13 +20,20 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
 		return "", false
 	}
-	e := &expander{rewriter: rewriter{src: x.Signs, tok: tokenize(x.Signs)}, validSource: x.valid, widen: true, useIndex: true}
+	e := &expander{
+		rewriter:    rewriter{src: x.Signs, tok: tokenize(x.Signs)},
+		validSource: x.valid,
+		widen:       true,
+		useIndex:    true,
+	}
 	e.expandFilters()
-	if !e.indexed || e.mayMatchWordsField || slices.ContainsFunc(e.tok, mayAccessWordsField) || !hasOnlyPlainPipes(e.tok) {
+	if !e.indexed || e.mayMatchWordsField || slices.ContainsFunc(e.tok, mayAccessWordsField) ||
+		!hasOnlyPlainPipes(e.tok) {
 		return "", false
 	}
 	plain := e.out.String()
-	at := len(plain) - len(x.Signs) + e.current().start // the offset in plain at which the filters end and the pipes begin
+	// the offset in plain at which the filters end and the pipes begin
+	at := len(plain) - len(x.Signs) + e.current().start
 	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
@@ -82,7 +89,8 @@ func candidates(text string, prefix bool) string {
 	for _, word := range words {
 		// A row has the word either as a hash in WordsField, or in lower case, upper case or capitalised (see
 		// words.go). Words without letters are skipped.
-		if lower, upper := strings.ToLower(word), strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
+		if lower, upper := strings.ToLower(word),
+			strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
 			lookups = append(lookups, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
 				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
 		}

@@ -33,7 +33,8 @@ func ipv6InText(p netip.Prefix) string {
 		groups[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16))
 		canBeZero[i] = value == 0
 	}
-	tail := func(from int) string { // matches the groups from this index on; the last two may be written as an IPv4 address
+	// matches the groups from this index on; the last two may be written as an IPv4 address
+	tail := func(from int) string {
 		if from > 6 || p.Bits() > 96 {
 			return joinGroups(groups[from:])
 		}

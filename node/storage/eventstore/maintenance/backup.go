@@ -138,7 +138,8 @@ func newDayIndex(dir, from, day string) (dayIndex, error) {
 	}
 	for _, p := range list {
 		index.Parts[p] = 0
-		if meta, err := readMetadata(filepath.Join(from, p)); err == nil { // the rows of an unreadable part count as lost
+		// the rows of an unreadable part count as lost
+		if meta, err := readMetadata(filepath.Join(from, p)); err == nil {
 			index.Rows += meta.RowsCount
 		}
 	}

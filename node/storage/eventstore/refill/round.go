@@ -204,7 +204,11 @@ func (r *round) commit(record counts.Record) error {
 		missingBefore := before.Acknowledged - before.Found
 		missingNow := after.Acknowledged - after.Found
 		if missingNow > missingBefore && !record.Expired(hour, record.Mark.At) {
-			lost = append(lost, counts.Gap{Day: hour, Acknowledged: after.Acknowledged - missingBefore, Found: after.Found})
+			lost = append(lost, counts.Gap{
+				Day:          hour,
+				Acknowledged: after.Acknowledged - missingBefore,
+				Found:        after.Found,
+			})
 		}
 	}
 	if len(lost) > 0 {

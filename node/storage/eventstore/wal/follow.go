@@ -17,7 +17,14 @@ const followPollInterval = 100 * time.Millisecond
 // Follow passes the batches in dir to emit, like tail -f. It only reads the files, so a node may be writing to them. It
 // starts with the newest batches that together hold tailEvents events, continues until ctx ends, and then returns ctx's
 // error. If wait is false, it returns nil after the existing batches.
-func Follow(ctx context.Context, dir string, sealer Sealer, tailEvents uint64, wait bool, emit func(*event.Batch) error) error {
+func Follow(
+	ctx context.Context,
+	dir string,
+	sealer Sealer,
+	tailEvents uint64,
+	wait bool,
+	emit func(*event.Batch) error,
+) error {
 	f := &follower{dir: dir, emit: emit, codec: batchCodec{sealer: sealer}}
 	defer f.close()
 	if err := f.seekToLast(tailEvents); err != nil {
@@ -95,7 +102,8 @@ func (f *follower) seekToLast(remaining uint64) error {
 			f.offset = at
 		}
 		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.
-		for ; len(offsets) > 0 && remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
+		for ; len(offsets) > 0 &&
+			remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
 			f.offset = offsets[len(offsets)-1]
 			remaining -= min(remaining, eventCounts[len(eventCounts)-1])
 		}

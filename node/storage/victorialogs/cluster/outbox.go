@@ -132,7 +132,9 @@ func (o *outbox) release(before time.Time, remember func(path string) error) (er
 			break
 		}
 	}
-	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool { return releasable(s) && os.Remove(s.path) == nil })
+	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool {
+		return releasable(s) && os.Remove(s.path) == nil
+	})
 	return err
 }
 

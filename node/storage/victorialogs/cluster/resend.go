@@ -186,7 +186,8 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 	}
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
 	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {
-		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, minSequence, maxSequence,
+		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, minSequence,
+			maxSequence,
 			event.Node),
 	}}
 	answer, err := p.request(ctx, sess, pathQuery+"?"+form.Encode(), nil)
