@@ -96,29 +96,20 @@ func (State) EnumDescriptor() ([]byte, []int) {
 // digest (document.go) of every field up to body_digest, and the terms; the body is covered by
 // its digest and may follow in chunks.
 type Document struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Issuer string                 `protobuf:"bytes,1,opt,name=issuer,proto3" json:"issuer,omitempty"`
-	// "ruleset", "indicators", "blocklist" …
-	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
-	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
-	// from 1, never backwards per (issuer, kind, name)
-	Version uint64 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
-	// site codes, each meaning its subtree; empty = the issuer's subtree
-	Targets  []string `protobuf:"bytes,5,rep,name=targets,proto3" json:"targets,omitempty"`
-	Created  int64    `protobuf:"varint,6,opt,name=created,proto3" json:"created,omitempty"` // ns
-	BodySize uint64   `protobuf:"varint,7,opt,name=body_size,json=bodySize,proto3" json:"body_size,omitempty"`
-	// SM3, 32 bytes
-	BodyDigest []byte `protobuf:"bytes,8,opt,name=body_digest,json=bodyDigest,proto3" json:"body_digest,omitempty"`
-	// whole, or empty when chunks follow
-	Body []byte `protobuf:"bytes,9,opt,name=body,proto3" json:"body,omitempty"`
-	// SM2, label "fengsui document v1"
-	Signature []byte `protobuf:"bytes,10,opt,name=signature,proto3" json:"signature,omitempty"`
-	// DER, issuer's site certificate first
-	Chain [][]byte `protobuf:"bytes,11,rep,name=chain,proto3" json:"chain,omitempty"`
-	// Terms, encoded: signed and passed on as these very bytes
-	Terms []byte `protobuf:"bytes,15,opt,name=terms,proto3" json:"terms,omitempty"`
-	// no chunks follow: the body is a blob
-	Detached      bool `protobuf:"varint,16,opt,name=detached,proto3" json:"detached,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Issuer        string                 `protobuf:"bytes,1,opt,name=issuer,proto3" json:"issuer,omitempty"`
+	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"` // "ruleset", "indicators", "blocklist" …
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	Version       uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"` // from 1, never backwards per (issuer, kind, name)
+	Targets       []string               `protobuf:"bytes,5,rep,name=targets,proto3" json:"targets,omitempty"`  // site codes, each meaning its subtree; empty = the issuer's subtree
+	Created       int64                  `protobuf:"varint,6,opt,name=created,proto3" json:"created,omitempty"` // ns
+	BodySize      uint64                 `protobuf:"varint,7,opt,name=body_size,json=bodySize,proto3" json:"body_size,omitempty"`
+	BodyDigest    []byte                 `protobuf:"bytes,8,opt,name=body_digest,json=bodyDigest,proto3" json:"body_digest,omitempty"` // SM3, 32 bytes
+	Body          []byte                 `protobuf:"bytes,9,opt,name=body,proto3" json:"body,omitempty"`                               // whole, or empty when chunks follow
+	Signature     []byte                 `protobuf:"bytes,10,opt,name=signature,proto3" json:"signature,omitempty"`                    // SM2, label "fengsui document v1"
+	Chain         [][]byte               `protobuf:"bytes,11,rep,name=chain,proto3" json:"chain,omitempty"`                            // DER, issuer's site certificate first
+	Terms         []byte                 `protobuf:"bytes,15,opt,name=terms,proto3" json:"terms,omitempty"`                            // Terms, encoded: signed and passed on as these very bytes
+	Detached      bool                   `protobuf:"varint,16,opt,name=detached,proto3" json:"detached,omitempty"`                     // no chunks follow: the body is a blob
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -247,27 +238,18 @@ func (x *Document) GetDetached() bool {
 // Terms say where, when and after what a version is in force. Without any it
 // is in force at all its targets as soon as it arrives.
 type Terms struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// only at these: 1 province, 2 city, 3 county
-	Tiers []uint32 `protobuf:"varint,1,rep,packed,name=tiers,proto3" json:"tiers,omitempty"`
-	// only at these sites, each alone
-	Sites []string `protobuf:"bytes,2,rep,name=sites,proto3" json:"sites,omitempty"`
-	// by which the issuer chose those sites
-	Labels []string `protobuf:"bytes,3,rep,name=labels,proto3" json:"labels,omitempty"`
-	// no site may hold it back
-	Mandatory bool `protobuf:"varint,4,opt,name=mandatory,proto3" json:"mandatory,omitempty"`
-	// gives way to a nearer site's document of the same kind and name
-	Default bool `protobuf:"varint,5,opt,name=default,proto3" json:"default,omitempty"`
-	// ns, by each site's clock
-	NotBefore int64 `protobuf:"varint,6,opt,name=not_before,json=notBefore,proto3" json:"not_before,omitempty"`
-	NotAfter  int64 `protobuf:"varint,7,opt,name=not_after,json=notAfter,proto3" json:"not_after,omitempty"`
-	// must be in force first, in this version or a later one
-	Needs []*DocumentVersion `protobuf:"bytes,8,rep,name=needs,proto3" json:"needs,omitempty"`
-	// ends the document
-	Withdrawn bool `protobuf:"varint,9,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
-	// the version in force where this one has to wait
-	Base          uint64   `protobuf:"varint,10,opt,name=base,proto3" json:"base,omitempty"`
-	Rollout       *Rollout `protobuf:"bytes,11,opt,name=rollout,proto3" json:"rollout,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Tiers         []uint32               `protobuf:"varint,1,rep,packed,name=tiers,proto3" json:"tiers,omitempty"`                   // only at these: 1 province, 2 city, 3 county
+	Sites         []string               `protobuf:"bytes,2,rep,name=sites,proto3" json:"sites,omitempty"`                           // only at these sites, each alone
+	Labels        []string               `protobuf:"bytes,3,rep,name=labels,proto3" json:"labels,omitempty"`                         // by which the issuer chose those sites
+	Mandatory     bool                   `protobuf:"varint,4,opt,name=mandatory,proto3" json:"mandatory,omitempty"`                  // no site may hold it back
+	Default       bool                   `protobuf:"varint,5,opt,name=default,proto3" json:"default,omitempty"`                      // gives way to a nearer site's document of the same kind and name
+	NotBefore     int64                  `protobuf:"varint,6,opt,name=not_before,json=notBefore,proto3" json:"not_before,omitempty"` // ns, by each site's clock
+	NotAfter      int64                  `protobuf:"varint,7,opt,name=not_after,json=notAfter,proto3" json:"not_after,omitempty"`
+	Needs         []*DocumentVersion     `protobuf:"bytes,8,rep,name=needs,proto3" json:"needs,omitempty"`          // must be in force first, in this version or a later one
+	Withdrawn     bool                   `protobuf:"varint,9,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"` // ends the document
+	Base          uint64                 `protobuf:"varint,10,opt,name=base,proto3" json:"base,omitempty"`          // the version in force where this one has to wait
+	Rollout       *Rollout               `protobuf:"bytes,11,opt,name=rollout,proto3" json:"rollout,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -382,19 +364,13 @@ func (x *Terms) GetRollout() *Rollout {
 // Rollout is the plan by which a version reaches its sites. The first wave is
 // open at once; a Progress opens the others.
 type Rollout struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// stays when the version is signed anew
-	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// ns
-	Begins int64 `protobuf:"varint,2,opt,name=begins,proto3" json:"begins,omitempty"`
-	// the last takes all sites that no other names
-	Waves []*Wave `protobuf:"bytes,3,rep,name=waves,proto3" json:"waves,omitempty"`
-	// ns for which each wave is watched
-	Watch int64 `protobuf:"varint,4,opt,name=watch,proto3" json:"watch,omitempty"`
-	// of the gate, by measure
-	Limits map[string]float64 `protobuf:"bytes,5,rep,name=limits,proto3" json:"limits,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// when the gate fails; otherwise it pauses
-	RollBack      bool `protobuf:"varint,6,opt,name=roll_back,json=rollBack,proto3" json:"roll_back,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`                                                                                    // stays when the version is signed anew
+	Begins        int64                  `protobuf:"varint,2,opt,name=begins,proto3" json:"begins,omitempty"`                                                                            // ns
+	Waves         []*Wave                `protobuf:"bytes,3,rep,name=waves,proto3" json:"waves,omitempty"`                                                                               // the last takes all sites that no other names
+	Watch         int64                  `protobuf:"varint,4,opt,name=watch,proto3" json:"watch,omitempty"`                                                                              // ns for which each wave is watched
+	Limits        map[string]float64     `protobuf:"bytes,5,rep,name=limits,proto3" json:"limits,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"` // of the gate, by measure
+	RollBack      bool                   `protobuf:"varint,6,opt,name=roll_back,json=rollBack,proto3" json:"roll_back,omitempty"`                                                        // when the gate fails; otherwise it pauses
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -472,10 +448,9 @@ func (x *Rollout) GetRollBack() bool {
 }
 
 type Wave struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Sites []string               `protobuf:"bytes,1,rep,name=sites,proto3" json:"sites,omitempty"`
-	// per cent of all sites reached with it; 0: canaries
-	Share         uint32 `protobuf:"varint,2,opt,name=share,proto3" json:"share,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sites         []string               `protobuf:"bytes,1,rep,name=sites,proto3" json:"sites,omitempty"`
+	Share         uint32                 `protobuf:"varint,2,opt,name=share,proto3" json:"share,omitempty"` // per cent of all sites reached with it; 0: canaries
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -527,19 +502,14 @@ func (x *Wave) GetShare() uint32 {
 // Progress is how far a roll-out has come: the body of a document of its own,
 // of kind "rollout:KIND" and the same name.
 type Progress struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// when each wave passed the gate, which opened the next; ns
-	Passed []int64 `protobuf:"varint,2,rep,packed,name=passed,proto3" json:"passed,omitempty"`
-	Paused bool    `protobuf:"varint,3,opt,name=paused,proto3" json:"paused,omitempty"`
-	// when it was last paused or resumed, or a wave passed
-	Changed int64 `protobuf:"varint,4,opt,name=changed,proto3" json:"changed,omitempty"`
-	// of the gate, at that time
-	Readings []*Reading `protobuf:"bytes,5,rep,name=readings,proto3" json:"readings,omitempty"`
-	// failures that a person has seen and resumed after
-	Excused []*Reading `protobuf:"bytes,6,rep,name=excused,proto3" json:"excused,omitempty"`
-	// the latest roll-outs of this document that passed all gates
-	Finished      []uint64 `protobuf:"varint,7,rep,packed,name=finished,proto3" json:"finished,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Passed        []int64                `protobuf:"varint,2,rep,packed,name=passed,proto3" json:"passed,omitempty"` // when each wave passed the gate, which opened the next; ns
+	Paused        bool                   `protobuf:"varint,3,opt,name=paused,proto3" json:"paused,omitempty"`
+	Changed       int64                  `protobuf:"varint,4,opt,name=changed,proto3" json:"changed,omitempty"`          // when it was last paused or resumed, or a wave passed
+	Readings      []*Reading             `protobuf:"bytes,5,rep,name=readings,proto3" json:"readings,omitempty"`         // of the gate, at that time
+	Excused       []*Reading             `protobuf:"bytes,6,rep,name=excused,proto3" json:"excused,omitempty"`           // failures that a person has seen and resumed after
+	Finished      []uint64               `protobuf:"varint,7,rep,packed,name=finished,proto3" json:"finished,omitempty"` // the latest roll-outs of this document that passed all gates
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -625,12 +595,11 @@ func (x *Progress) GetFinished() []uint64 {
 
 // Reading is one measure of a gate.
 type Reading struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Measure string                 `protobuf:"bytes,1,opt,name=measure,proto3" json:"measure,omitempty"`
-	Value   float64                `protobuf:"fixed64,2,opt,name=value,proto3" json:"value,omitempty"`
-	Limit   float64                `protobuf:"fixed64,3,opt,name=limit,proto3" json:"limit,omitempty"`
-	// that are over the limit
-	Sites         []string `protobuf:"bytes,4,rep,name=sites,proto3" json:"sites,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Measure       string                 `protobuf:"bytes,1,opt,name=measure,proto3" json:"measure,omitempty"`
+	Value         float64                `protobuf:"fixed64,2,opt,name=value,proto3" json:"value,omitempty"`
+	Limit         float64                `protobuf:"fixed64,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	Sites         []string               `protobuf:"bytes,4,rep,name=sites,proto3" json:"sites,omitempty"` // that are over the limit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1044,17 +1013,13 @@ func (x *DocumentVersion) GetVersion() uint64 {
 }
 
 type IssueHello struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Have    []*DocumentVersion     `protobuf:"bytes,2,rep,name=have,proto3" json:"have,omitempty"`
-	// another hello with further versions follows
-	More bool `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
-	// identity of the child's state log, 16 bytes
-	Log []byte `protobuf:"bytes,4,opt,name=log,proto3" json:"log,omitempty"`
-	// its last change number
-	Last uint64 `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`
-	// it fetches large bodies as blobs
-	Blobs         bool `protobuf:"varint,6,opt,name=blobs,proto3" json:"blobs,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Have          []*DocumentVersion     `protobuf:"bytes,2,rep,name=have,proto3" json:"have,omitempty"`
+	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`   // another hello with further versions follows
+	Log           []byte                 `protobuf:"bytes,4,opt,name=log,proto3" json:"log,omitempty"`      // identity of the child's state log, 16 bytes
+	Last          uint64                 `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`   // its last change number
+	Blobs         bool                   `protobuf:"varint,6,opt,name=blobs,proto3" json:"blobs,omitempty"` // it fetches large bodies as blobs
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1132,10 +1097,9 @@ func (x *IssueHello) GetBlobs() bool {
 }
 
 type IssueWelcome struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	// change number up to which the parent holds the child's states
-	Mark          uint64 `protobuf:"varint,2,opt,name=mark,proto3" json:"mark,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Mark          uint64                 `protobuf:"varint,2,opt,name=mark,proto3" json:"mark,omitempty"` // change number up to which the parent holds the child's states
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1271,20 +1235,18 @@ func (x *DocumentResult) GetText() string {
 // DocumentState is what one node (or, with an empty node, one site) did with a
 // document. Of two about the same place the greater (version, at) stands.
 type DocumentState struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Issuer  string                 `protobuf:"bytes,1,opt,name=issuer,proto3" json:"issuer,omitempty"`
-	Kind    string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
-	Name    string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
-	Version uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
-	Site    string                 `protobuf:"bytes,5,opt,name=site,proto3" json:"site,omitempty"`
-	Node    string                 `protobuf:"bytes,6,opt,name=node,proto3" json:"node,omitempty"`
-	State   State                  `protobuf:"varint,7,opt,name=state,proto3,enum=fengsui.cascade.v1.State" json:"state,omitempty"`
-	Reason  string                 `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
-	At      int64                  `protobuf:"varint,9,opt,name=at,proto3" json:"at,omitempty"`
-	// the version that runs there; 0: none
-	InForce uint64 `protobuf:"varint,10,opt,name=in_force,json=inForce,proto3" json:"in_force,omitempty"`
-	// for a version that rolls out
-	Usual         *Usual `protobuf:"bytes,11,opt,name=usual,proto3" json:"usual,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Issuer        string                 `protobuf:"bytes,1,opt,name=issuer,proto3" json:"issuer,omitempty"`
+	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	Version       uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
+	Site          string                 `protobuf:"bytes,5,opt,name=site,proto3" json:"site,omitempty"`
+	Node          string                 `protobuf:"bytes,6,opt,name=node,proto3" json:"node,omitempty"`
+	State         State                  `protobuf:"varint,7,opt,name=state,proto3,enum=fengsui.cascade.v1.State" json:"state,omitempty"`
+	Reason        string                 `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
+	At            int64                  `protobuf:"varint,9,opt,name=at,proto3" json:"at,omitempty"`
+	InForce       uint64                 `protobuf:"varint,10,opt,name=in_force,json=inForce,proto3" json:"in_force,omitempty"` // the version that runs there; 0: none
+	Usual         *Usual                 `protobuf:"bytes,11,opt,name=usual,proto3" json:"usual,omitempty"`                     // for a version that rolls out
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1398,14 +1360,11 @@ func (x *DocumentState) GetUsual() *Usual {
 
 // Usual is how a node fared before a version came into force.
 type Usual struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// a second
-	Alerts float64 `protobuf:"fixed64,1,opt,name=alerts,proto3" json:"alerts,omitempty"`
-	// per cent of packets
-	Drops float64 `protobuf:"fixed64,2,opt,name=drops,proto3" json:"drops,omitempty"`
-	// per cent of its processors
-	Cpu           float64 `protobuf:"fixed64,3,opt,name=cpu,proto3" json:"cpu,omitempty"`
-	Failing       bool    `protobuf:"varint,4,opt,name=failing,proto3" json:"failing,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Alerts        float64                `protobuf:"fixed64,1,opt,name=alerts,proto3" json:"alerts,omitempty"` // a second
+	Drops         float64                `protobuf:"fixed64,2,opt,name=drops,proto3" json:"drops,omitempty"`   // per cent of packets
+	Cpu           float64                `protobuf:"fixed64,3,opt,name=cpu,proto3" json:"cpu,omitempty"`       // per cent of its processors
+	Failing       bool                   `protobuf:"varint,4,opt,name=failing,proto3" json:"failing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1469,11 +1428,10 @@ func (x *Usual) GetFailing() bool {
 }
 
 type StateReport struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Log   []byte                 `protobuf:"bytes,1,opt,name=log,proto3" json:"log,omitempty"`
-	// all changes up to this number are now told
-	Through       uint64           `protobuf:"varint,2,opt,name=through,proto3" json:"through,omitempty"`
-	States        []*DocumentState `protobuf:"bytes,3,rep,name=states,proto3" json:"states,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Log           []byte                 `protobuf:"bytes,1,opt,name=log,proto3" json:"log,omitempty"`
+	Through       uint64                 `protobuf:"varint,2,opt,name=through,proto3" json:"through,omitempty"` // all changes up to this number are now told
+	States        []*DocumentState       `protobuf:"bytes,3,rep,name=states,proto3" json:"states,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

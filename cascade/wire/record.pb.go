@@ -1,5 +1,4 @@
-// What travels up: batches of records. The records themselves are not protobuf: cascade/journal/DESIGN.md has their
-// layout.
+// What travels up: batches of records. The records themselves are not protobuf: cascade/journal/DESIGN.md has their layout.
 //
 // Field numbers are for ever: a removed field becomes reserved, a new one takes
 // the next free number. A relay passes payloads on without reading them.
@@ -115,25 +114,18 @@ func (Class) EnumDescriptor() ([]byte, []int) {
 	return file_record_proto_rawDescGZIP(), []int{0}
 }
 
-// Batch is a run of records of one lane as the node formed it that saw them, or a gap in its place. Nobody splits,
-// merges or renumbers it.
+// Batch is a run of records of one lane as the node formed it that saw them, or a gap in its place. Nobody splits, merges or renumbers it.
 type Batch struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1, 2, 3 … within the session
-	Number   uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	Origin   string `protobuf:"bytes,2,opt,name=origin,proto3" json:"origin,omitempty"`
-	Epoch    uint32 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	FirstSeq uint64 `protobuf:"varint,4,opt,name=first_seq,json=firstSeq,proto3" json:"first_seq,omitempty"`
-	// the chain's head before it
-	Before []byte `protobuf:"bytes,5,opt,name=before,proto3" json:"before,omitempty"`
-	// hash of the ends its sender has seen; empty when it goes on where a strand ends
-	Seen []byte `protobuf:"bytes,6,opt,name=seen,proto3" json:"seen,omitempty"`
-	// when the origin's ledger took it, ns since 1970 UTC
-	Ingest int64 `protobuf:"fixed64,7,opt,name=ingest,proto3" json:"ingest,omitempty"`
-	// the records: see cascade/journal/DESIGN.md
-	Packed []byte `protobuf:"bytes,8,opt,name=packed,proto3" json:"packed,omitempty"`
-	// instead of packed
-	Gap           *Gap `protobuf:"bytes,9,opt,name=gap,proto3" json:"gap,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // 1, 2, 3 … within the session
+	Origin        string                 `protobuf:"bytes,2,opt,name=origin,proto3" json:"origin,omitempty"`
+	Epoch         uint32                 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	FirstSeq      uint64                 `protobuf:"varint,4,opt,name=first_seq,json=firstSeq,proto3" json:"first_seq,omitempty"`
+	Before        []byte                 `protobuf:"bytes,5,opt,name=before,proto3" json:"before,omitempty"`   // the chain's head before it
+	Seen          []byte                 `protobuf:"bytes,6,opt,name=seen,proto3" json:"seen,omitempty"`       // hash of the ends its sender has seen; empty when it goes on where a strand ends
+	Ingest        int64                  `protobuf:"fixed64,7,opt,name=ingest,proto3" json:"ingest,omitempty"` // when the origin's ledger took it, ns since 1970 UTC
+	Packed        []byte                 `protobuf:"bytes,8,opt,name=packed,proto3" json:"packed,omitempty"`   // the records: see cascade/journal/DESIGN.md
+	Gap           *Gap                   `protobuf:"bytes,9,opt,name=gap,proto3" json:"gap,omitempty"`         // instead of packed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -233,13 +225,12 @@ func (x *Batch) GetGap() *Gap {
 
 // Gap stands where a site gave records up.
 type Gap struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Records uint32                 `protobuf:"varint,1,opt,name=records,proto3" json:"records,omitempty"`
-	// the chain's head behind them
-	After         []byte `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
-	By            string `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
-	Reason        string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
-	At            int64  `protobuf:"fixed64,5,opt,name=at,proto3" json:"at,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Records       uint32                 `protobuf:"varint,1,opt,name=records,proto3" json:"records,omitempty"`
+	After         []byte                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"` // the chain's head behind them
+	By            string                 `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
+	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	At            int64                  `protobuf:"fixed64,5,opt,name=at,proto3" json:"at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

@@ -34,8 +34,7 @@ type Purpose int32
 const (
 	Purpose_PURPOSE_UNSPECIFIED Purpose = 0
 	Purpose_PURPOSE_SITE        Purpose = 1 // a child site, gets a site CA certificate
-	// a further node of the same site, gets a node certificate and the site's secrets
-	Purpose_PURPOSE_NODE Purpose = 2
+	Purpose_PURPOSE_NODE        Purpose = 2 // a further node of the same site, gets a node certificate and the site's secrets
 )
 
 // Enum value maps for Purpose.
@@ -400,27 +399,19 @@ func (*RegisterDown_Chart) isRegisterDown_Body() {}
 // Token is what an invite puts into a person's hands; register/token.go gives
 // it its written form with check digits.
 type Token struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// site that invites (for a node: the site itself)
-	Parent    string   `protobuf:"bytes,1,opt,name=parent,proto3" json:"parent,omitempty"`
-	Addresses []string `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	// SM3 of the trust root's certificate, 32 bytes
-	RootFingerprint []byte `protobuf:"bytes,3,opt,name=root_fingerprint,json=rootFingerprint,proto3" json:"root_fingerprint,omitempty"`
-	// 16 bytes
-	InviteId []byte `protobuf:"bytes,4,opt,name=invite_id,json=inviteId,proto3" json:"invite_id,omitempty"`
-	// 16 bytes, never sent: only proved
-	Secret  []byte  `protobuf:"bytes,5,opt,name=secret,proto3" json:"secret,omitempty"`
-	Purpose Purpose `protobuf:"varint,6,opt,name=purpose,proto3,enum=fengsui.cascade.v1.Purpose" json:"purpose,omitempty"`
-	// the site that may enrol
-	Site string `protobuf:"bytes,7,opt,name=site,proto3" json:"site,omitempty"`
-	// the node name that may enrol, empty = free choice
-	Node string `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
-	// unix seconds
-	Expires int64 `protobuf:"varint,9,opt,name=expires,proto3" json:"expires,omitempty"`
-	// what the inviting site calls the other, for its first configuration
-	Name          string `protobuf:"bytes,10,opt,name=name,proto3" json:"name,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Parent          string                 `protobuf:"bytes,1,opt,name=parent,proto3" json:"parent,omitempty"` // site that invites (for a node: the site itself)
+	Addresses       []string               `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	RootFingerprint []byte                 `protobuf:"bytes,3,opt,name=root_fingerprint,json=rootFingerprint,proto3" json:"root_fingerprint,omitempty"` // SM3 of the trust root's certificate, 32 bytes
+	InviteId        []byte                 `protobuf:"bytes,4,opt,name=invite_id,json=inviteId,proto3" json:"invite_id,omitempty"`                      // 16 bytes
+	Secret          []byte                 `protobuf:"bytes,5,opt,name=secret,proto3" json:"secret,omitempty"`                                          // 16 bytes, never sent: only proved
+	Purpose         Purpose                `protobuf:"varint,6,opt,name=purpose,proto3,enum=fengsui.cascade.v1.Purpose" json:"purpose,omitempty"`
+	Site            string                 `protobuf:"bytes,7,opt,name=site,proto3" json:"site,omitempty"`        // the site that may enrol
+	Node            string                 `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`        // the node name that may enrol, empty = free choice
+	Expires         int64                  `protobuf:"varint,9,opt,name=expires,proto3" json:"expires,omitempty"` // unix seconds
+	Name            string                 `protobuf:"bytes,10,opt,name=name,proto3" json:"name,omitempty"`       // what the inviting site calls the other, for its first configuration
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Token) Reset() {
@@ -524,18 +515,14 @@ func (x *Token) GetName() string {
 }
 
 type EnrolRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Version  uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Purpose  Purpose                `protobuf:"varint,2,opt,name=purpose,proto3,enum=fengsui.cascade.v1.Purpose" json:"purpose,omitempty"`
-	InviteId []byte                 `protobuf:"bytes,3,opt,name=invite_id,json=inviteId,proto3" json:"invite_id,omitempty"`
-	// certificate request with proof of possession (gmcrypto/identity)
-	Request []byte `protobuf:"bytes,4,opt,name=request,proto3" json:"request,omitempty"`
-	// what people call the site; for a node its name
-	Name string `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`
-	// where the enrolling node can be reached
-	Addresses []string `protobuf:"bytes,6,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	// HMAC-SM3(SM3(secret), transcript), register/proof.go
-	Proof         []byte `protobuf:"bytes,7,opt,name=proof,proto3" json:"proof,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Purpose       Purpose                `protobuf:"varint,2,opt,name=purpose,proto3,enum=fengsui.cascade.v1.Purpose" json:"purpose,omitempty"`
+	InviteId      []byte                 `protobuf:"bytes,3,opt,name=invite_id,json=inviteId,proto3" json:"invite_id,omitempty"`
+	Request       []byte                 `protobuf:"bytes,4,opt,name=request,proto3" json:"request,omitempty"`     // certificate request with proof of possession (gmcrypto/identity)
+	Name          string                 `protobuf:"bytes,5,opt,name=name,proto3" json:"name,omitempty"`           // what people call the site; for a node its name
+	Addresses     []string               `protobuf:"bytes,6,rep,name=addresses,proto3" json:"addresses,omitempty"` // where the enrolling node can be reached
+	Proof         []byte                 `protobuf:"bytes,7,opt,name=proof,proto3" json:"proof,omitempty"`         // HMAC-SM3(SM3(secret), transcript), register/proof.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -620,18 +607,14 @@ func (x *EnrolRequest) GetProof() []byte {
 }
 
 type EnrolReply struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Code  Code                   `protobuf:"varint,1,opt,name=code,proto3,enum=fengsui.cascade.v1.Code" json:"code,omitempty"`
-	Text  string                 `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
-	State EnrolState             `protobuf:"varint,3,opt,name=state,proto3,enum=fengsui.cascade.v1.EnrolState" json:"state,omitempty"`
-	// DER, own certificate first, root last
-	Chain [][]byte `protobuf:"bytes,4,rep,name=chain,proto3" json:"chain,omitempty"`
-	// for a node: site secrets sealed to its key
-	Secrets []byte `protobuf:"bytes,5,opt,name=secrets,proto3" json:"secrets,omitempty"`
-	// present addresses of the answering site
-	Addresses []string `protobuf:"bytes,6,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	// the answering site
-	Site          string `protobuf:"bytes,7,opt,name=site,proto3" json:"site,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Code          Code                   `protobuf:"varint,1,opt,name=code,proto3,enum=fengsui.cascade.v1.Code" json:"code,omitempty"`
+	Text          string                 `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	State         EnrolState             `protobuf:"varint,3,opt,name=state,proto3,enum=fengsui.cascade.v1.EnrolState" json:"state,omitempty"`
+	Chain         [][]byte               `protobuf:"bytes,4,rep,name=chain,proto3" json:"chain,omitempty"`         // DER, own certificate first, root last
+	Secrets       []byte                 `protobuf:"bytes,5,opt,name=secrets,proto3" json:"secrets,omitempty"`     // for a node: site secrets sealed to its key
+	Addresses     []string               `protobuf:"bytes,6,rep,name=addresses,proto3" json:"addresses,omitempty"` // present addresses of the answering site
+	Site          string                 `protobuf:"bytes,7,opt,name=site,proto3" json:"site,omitempty"`           // the answering site
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -718,12 +701,10 @@ func (x *EnrolReply) GetSite() string {
 // RenewRequest asks the parent to certify the site's key anew, or a new one in
 // its place.
 type RenewRequest struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	// certificate request of the key to be certified
-	Request []byte `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"`
-	// signature over it by the key on record (label "fengsui renew v1")
-	Proof         []byte `protobuf:"bytes,3,opt,name=proof,proto3" json:"proof,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Request       []byte                 `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"` // certificate request of the key to be certified
+	Proof         []byte                 `protobuf:"bytes,3,opt,name=proof,proto3" json:"proof,omitempty"`     // signature over it by the key on record (label "fengsui renew v1")
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -835,12 +816,10 @@ func (x *WardRequest) GetName() string {
 
 // SignedChart is the topmost site's word on who stands below whom.
 type SignedChart struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// JSON, federation/topology
-	Body []byte `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`
-	// label "fengsui chart v1"
-	Signature     []byte   `protobuf:"bytes,2,opt,name=signature,proto3" json:"signature,omitempty"`
-	Chain         [][]byte `protobuf:"bytes,3,rep,name=chain,proto3" json:"chain,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Body          []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`           // JSON, federation/topology
+	Signature     []byte                 `protobuf:"bytes,2,opt,name=signature,proto3" json:"signature,omitempty"` // label "fengsui chart v1"
+	Chain         [][]byte               `protobuf:"bytes,3,rep,name=chain,proto3" json:"chain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -897,11 +876,9 @@ func (x *SignedChart) GetChain() [][]byte {
 }
 
 type ChartOffer struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// absent: none is held, or the same as the peer's
-	Chart *SignedChart `protobuf:"bytes,1,opt,name=chart,proto3" json:"chart,omitempty"`
-	// downward: why the peer cannot hold its line here
-	Refusal       string `protobuf:"bytes,2,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chart         *SignedChart           `protobuf:"bytes,1,opt,name=chart,proto3" json:"chart,omitempty"`     // absent: none is held, or the same as the peer's
+	Refusal       string                 `protobuf:"bytes,2,opt,name=refusal,proto3" json:"refusal,omitempty"` // downward: why the peer cannot hold its line here
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -951,9 +928,8 @@ func (x *ChartOffer) GetRefusal() string {
 }
 
 type RenewReply struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// DER, the site's certificate first, root last
-	Chain         [][]byte `protobuf:"bytes,1,rep,name=chain,proto3" json:"chain,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chain         [][]byte               `protobuf:"bytes,1,rep,name=chain,proto3" json:"chain,omitempty"` // DER, the site's certificate first, root last
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -996,13 +972,11 @@ func (x *RenewReply) GetChain() [][]byte {
 }
 
 type Heartbeat struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Number  uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
-	// child's clock, ns
-	SentAt int64 `protobuf:"varint,3,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`
-	// absent: unchanged since the last one sent in this session
-	Summary       *Summary `protobuf:"bytes,4,opt,name=summary,proto3" json:"summary,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	SentAt        int64                  `protobuf:"varint,3,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"` // child's clock, ns
+	Summary       *Summary               `protobuf:"bytes,4,opt,name=summary,proto3" json:"summary,omitempty"`              // absent: unchanged since the last one sent in this session
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1066,16 +1040,12 @@ func (x *Heartbeat) GetSummary() *Summary {
 }
 
 type HeartbeatReply struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Number uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	// echoed
-	SentAt int64 `protobuf:"varint,2,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`
-	// parent's clock, ns
-	Time int64 `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`
-	// of the parent site, now
-	Nodes []*NodeAddress `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`
-	// the parent has seen no unconfirmed jump of its clock
-	ClockTrusted  bool `protobuf:"varint,5,opt,name=clock_trusted,json=clockTrusted,proto3" json:"clock_trusted,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	SentAt        int64                  `protobuf:"varint,2,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                   // echoed
+	Time          int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`                                     // parent's clock, ns
+	Nodes         []*NodeAddress         `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`                                    // of the parent site, now
+	ClockTrusted  bool                   `protobuf:"varint,5,opt,name=clock_trusted,json=clockTrusted,proto3" json:"clock_trusted,omitempty"` // the parent has seen no unconfirmed jump of its clock
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1251,38 +1221,25 @@ func (x *Summary) GetSites() []*SiteState {
 }
 
 type SiteState struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Site  string                 `protobuf:"bytes,1,opt,name=site,proto3" json:"site,omitempty"`
-	Name  string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// the site it is attached to
-	Parent string       `protobuf:"bytes,3,opt,name=parent,proto3" json:"parent,omitempty"`
-	Nodes  []*NodeState `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`
-	// link to its parent, as its parent sees it
-	Online bool `protobuf:"varint,5,opt,name=online,proto3" json:"online,omitempty"`
-	// of that link state, ns
-	Since  int64         `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`
-	Counts []*ClassCount `protobuf:"bytes,7,rep,name=counts,proto3" json:"counts,omitempty"`
-	// program version
-	Version string `protobuf:"bytes,8,opt,name=version,proto3" json:"version,omitempty"`
-	// fingerprint of the site's key, as its parent has it on record
-	Key []byte `protobuf:"bytes,9,opt,name=key,proto3" json:"key,omitempty"`
-	// when its key was certified, unix seconds
-	Certified int64 `protobuf:"varint,10,opt,name=certified,proto3" json:"certified,omitempty"`
-	// its clock minus its parent's, ns
-	Offset *int64 `protobuf:"zigzag64,11,opt,name=offset,proto3,oneof" json:"offset,omitempty"`
-	// records, own and relayed, that its parent lacks
-	Backlog uint64 `protobuf:"varint,12,opt,name=backlog,proto3" json:"backlog,omitempty"`
-	// version of the chart it goes by
-	Chart uint64 `protobuf:"varint,13,opt,name=chart,proto3" json:"chart,omitempty"`
-	// sites moved away from it, of which it has records to hand over
-	Owes []string `protobuf:"bytes,14,rep,name=owes,proto3" json:"owes,omitempty"`
-	// why it takes no sites from others
-	Refuses string `protobuf:"bytes,15,opt,name=refuses,proto3" json:"refuses,omitempty"`
-	// why its line is not where the chart wants it
-	Trouble string `protobuf:"bytes,16,opt,name=trouble,proto3" json:"trouble,omitempty"`
-	Probe   bool   `protobuf:"varint,17,opt,name=probe,proto3" json:"probe,omitempty"`
-	// an encoded SiteHealth. Opaque, so that every release stores and relays it alike
-	Health        []byte `protobuf:"bytes,18,opt,name=health,proto3" json:"health,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Site          string                 `protobuf:"bytes,1,opt,name=site,proto3" json:"site,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Parent        string                 `protobuf:"bytes,3,opt,name=parent,proto3" json:"parent,omitempty"` // the site it is attached to
+	Nodes         []*NodeState           `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`
+	Online        bool                   `protobuf:"varint,5,opt,name=online,proto3" json:"online,omitempty"` // link to its parent, as its parent sees it
+	Since         int64                  `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`   // of that link state, ns
+	Counts        []*ClassCount          `protobuf:"bytes,7,rep,name=counts,proto3" json:"counts,omitempty"`
+	Version       string                 `protobuf:"bytes,8,opt,name=version,proto3" json:"version,omitempty"`         // program version
+	Key           []byte                 `protobuf:"bytes,9,opt,name=key,proto3" json:"key,omitempty"`                 // fingerprint of the site's key, as its parent has it on record
+	Certified     int64                  `protobuf:"varint,10,opt,name=certified,proto3" json:"certified,omitempty"`   // when its key was certified, unix seconds
+	Offset        *int64                 `protobuf:"zigzag64,11,opt,name=offset,proto3,oneof" json:"offset,omitempty"` // its clock minus its parent's, ns
+	Backlog       uint64                 `protobuf:"varint,12,opt,name=backlog,proto3" json:"backlog,omitempty"`       // records, own and relayed, that its parent lacks
+	Chart         uint64                 `protobuf:"varint,13,opt,name=chart,proto3" json:"chart,omitempty"`           // version of the chart it goes by
+	Owes          []string               `protobuf:"bytes,14,rep,name=owes,proto3" json:"owes,omitempty"`              // sites moved away from it, of which it has records to hand over
+	Refuses       string                 `protobuf:"bytes,15,opt,name=refuses,proto3" json:"refuses,omitempty"`        // why it takes no sites from others
+	Trouble       string                 `protobuf:"bytes,16,opt,name=trouble,proto3" json:"trouble,omitempty"`        // why its line is not where the chart wants it
+	Probe         bool                   `protobuf:"varint,17,opt,name=probe,proto3" json:"probe,omitempty"`
+	Health        []byte                 `protobuf:"bytes,18,opt,name=health,proto3" json:"health,omitempty"` // an encoded SiteHealth. Opaque, so that every release stores and relays it alike
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1445,21 +1402,15 @@ func (x *SiteState) GetHealth() []byte {
 
 // SiteHealth is how a site works, over all its nodes.
 type SiteHealth struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// records outside its ledger
-	Waiting uint64 `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`
-	// capture sources that run
-	Captures uint32 `protobuf:"varint,2,opt,name=captures,proto3" json:"captures,omitempty"`
-	// log inputs that run
-	Inputs uint32 `protobuf:"varint,3,opt,name=inputs,proto3" json:"inputs,omitempty"`
-	// in force, on the node with the most; likewise the next two
-	Rules      uint32 `protobuf:"varint,4,opt,name=rules,proto3" json:"rules,omitempty"`
-	Indicators uint32 `protobuf:"varint,5,opt,name=indicators,proto3" json:"indicators,omitempty"`
-	Blocked    uint32 `protobuf:"varint,6,opt,name=blocked,proto3" json:"blocked,omitempty"`
-	// on, off, failing
-	Enforcement string `protobuf:"bytes,7,opt,name=enforcement,proto3" json:"enforcement,omitempty"`
-	// the worst first
-	Problems      []*SiteProblem `protobuf:"bytes,8,rep,name=problems,proto3" json:"problems,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Waiting       uint64                 `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`   // records outside its ledger
+	Captures      uint32                 `protobuf:"varint,2,opt,name=captures,proto3" json:"captures,omitempty"` // capture sources that run
+	Inputs        uint32                 `protobuf:"varint,3,opt,name=inputs,proto3" json:"inputs,omitempty"`     // log inputs that run
+	Rules         uint32                 `protobuf:"varint,4,opt,name=rules,proto3" json:"rules,omitempty"`       // in force, on the node with the most; likewise the next two
+	Indicators    uint32                 `protobuf:"varint,5,opt,name=indicators,proto3" json:"indicators,omitempty"`
+	Blocked       uint32                 `protobuf:"varint,6,opt,name=blocked,proto3" json:"blocked,omitempty"`
+	Enforcement   string                 `protobuf:"bytes,7,opt,name=enforcement,proto3" json:"enforcement,omitempty"` // on, off, failing
+	Problems      []*SiteProblem         `protobuf:"bytes,8,rep,name=problems,proto3" json:"problems,omitempty"`       // the worst first
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1551,13 +1502,11 @@ func (x *SiteHealth) GetProblems() []*SiteProblem {
 }
 
 type SiteProblem struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// of a health check or a blind spot
-	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// stuck, blind, degraded, unknown, warning
-	Level         string `protobuf:"bytes,2,opt,name=level,proto3" json:"level,omitempty"`
-	Node          string `protobuf:"bytes,3,opt,name=node,proto3" json:"node,omitempty"`
-	Detail        string `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`       // of a health check or a blind spot
+	Level         string                 `protobuf:"bytes,2,opt,name=level,proto3" json:"level,omitempty"` // stuck, blind, degraded, unknown, warning
+	Node          string                 `protobuf:"bytes,3,opt,name=node,proto3" json:"node,omitempty"`
+	Detail        string                 `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1621,13 +1570,12 @@ func (x *SiteProblem) GetDetail() string {
 }
 
 type NodeState struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Node    string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
-	Address string                 `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"`
-	Alive   bool                   `protobuf:"varint,3,opt,name=alive,proto3" json:"alive,omitempty"`
-	Leader  bool                   `protobuf:"varint,4,opt,name=leader,proto3" json:"leader,omitempty"`
-	// where it is not the site's
-	Version       string `protobuf:"bytes,5,opt,name=version,proto3" json:"version,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	Address       string                 `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"`
+	Alive         bool                   `protobuf:"varint,3,opt,name=alive,proto3" json:"alive,omitempty"`
+	Leader        bool                   `protobuf:"varint,4,opt,name=leader,proto3" json:"leader,omitempty"`
+	Version       string                 `protobuf:"bytes,5,opt,name=version,proto3" json:"version,omitempty"` // where it is not the site's
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2010,8 +1958,7 @@ func file_register_proto_init() {
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_register_proto_rawDesc),
-				len(file_register_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_register_proto_rawDesc), len(file_register_proto_rawDesc)),
 			NumEnums:      2,
 			NumMessages:   19,
 			NumExtensions: 0,

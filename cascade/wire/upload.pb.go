@@ -388,11 +388,9 @@ func (x *Lane) GetLives() []*Life {
 
 // Life is one life of an origin.
 type Life struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// 32 bytes; with them every lane of this life begins
-	Life []byte `protobuf:"bytes,1,opt,name=life,proto3" json:"life,omitempty"`
-	// by the origin's parent; missing while it has not granted this life
-	Grant         *Statement `protobuf:"bytes,2,opt,name=grant,proto3" json:"grant,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Life          []byte                 `protobuf:"bytes,1,opt,name=life,proto3" json:"life,omitempty"`   // 32 bytes; with them every lane of this life begins
+	Grant         *Statement             `protobuf:"bytes,2,opt,name=grant,proto3" json:"grant,omitempty"` // by the origin's parent; missing while it has not granted this life
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -441,15 +439,13 @@ func (x *Life) GetGrant() *Statement {
 	return nil
 }
 
-// UploadEnds tells what the parent holds. It answers hellos, with the lanes as they were asked for, and batches, with
-// the lanes they named.
+// UploadEnds tells what the parent holds. It answers hellos, with the lanes as they were asked for, and batches, with the lanes they named.
 type UploadEnds struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Version uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	// number of the last batch that this answers; 0: a hello
-	Handled       uint64      `protobuf:"varint,2,opt,name=handled,proto3" json:"handled,omitempty"`
-	Lanes         []*LaneEnds `protobuf:"bytes,3,rep,name=lanes,proto3" json:"lanes,omitempty"`
-	Refused       []*Refusal  `protobuf:"bytes,4,rep,name=refused,proto3" json:"refused,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	Handled       uint64                 `protobuf:"varint,2,opt,name=handled,proto3" json:"handled,omitempty"` // number of the last batch that this answers; 0: a hello
+	Lanes         []*LaneEnds            `protobuf:"bytes,3,rep,name=lanes,proto3" json:"lanes,omitempty"`
+	Refused       []*Refusal             `protobuf:"bytes,4,rep,name=refused,proto3" json:"refused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -514,16 +510,13 @@ func (x *UploadEnds) GetRefused() []*Refusal {
 
 // LaneEnds are the strands of one lane.
 type LaneEnds struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Origin  string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
-	Epoch   uint32                 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	Strands []*Strand              `protobuf:"bytes,3,rep,name=strands,proto3" json:"strands,omitempty"`
-	// OK, or why nothing of this lane is taken
-	Code Code `protobuf:"varint,4,opt,name=code,proto3,enum=fengsui.cascade.v1.Code" json:"code,omitempty"`
-	// new: the parent knows these lives of the child
-	Grants []*Statement `protobuf:"bytes,5,rep,name=grants,proto3" json:"grants,omitempty"`
-	// for people, when nothing is taken
-	Reason        string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
+	Epoch         uint32                 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Strands       []*Strand              `protobuf:"bytes,3,rep,name=strands,proto3" json:"strands,omitempty"`
+	Code          Code                   `protobuf:"varint,4,opt,name=code,proto3,enum=fengsui.cascade.v1.Code" json:"code,omitempty"` // OK, or why nothing of this lane is taken
+	Grants        []*Statement           `protobuf:"bytes,5,rep,name=grants,proto3" json:"grants,omitempty"`                           // new: the parent knows these lives of the child
+	Reason        string                 `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`                           // for people, when nothing is taken
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -602,13 +595,11 @@ func (x *LaneEnds) GetReason() string {
 
 // Strand is an unbroken stretch of a lane's chain.
 type Strand struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	First uint64                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
-	// the chain's head before the first record
-	Before []byte `protobuf:"bytes,2,opt,name=before,proto3" json:"before,omitempty"`
-	Last   uint64 `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`
-	// and after the last
-	After         []byte `protobuf:"bytes,4,opt,name=after,proto3" json:"after,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	First         uint64                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	Before        []byte                 `protobuf:"bytes,2,opt,name=before,proto3" json:"before,omitempty"` // the chain's head before the first record
+	Last          uint64                 `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`
+	After         []byte                 `protobuf:"bytes,4,opt,name=after,proto3" json:"after,omitempty"` // and after the last
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
