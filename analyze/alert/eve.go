@@ -91,9 +91,11 @@ func ParseEVE(line []byte) (*Alert, error) {
 		return nil, fmt.Errorf("decode alert: dest_ip: %w", err)
 	}
 	if e.TxID != nil {
-		a.TxID, a.HasTx = *e.TxID, true
+		a.TxID = *e.TxID
+		a.HasTx = true
 	}
-	a.First, a.Last = a.Time, a.Time
+	a.First = a.Time
+	a.Last = a.Time
 	a.setSides(&e)
 	if x := e.Fengsui; x != nil {
 		if err := a.setExtra(x); err != nil {

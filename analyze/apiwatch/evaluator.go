@@ -152,7 +152,8 @@ func (e *Evaluator) classifyResponse(
 		return 0, 0
 	}
 	key := hash(v.Endpoint)
-	history, hasPersonName := e.endpoints.get(key), false
+	history := e.endpoints.get(key)
+	hasPersonName := false
 	history.responses++
 	// Besides the sample, classify any response with personal data while the endpoint has no grade yet.
 	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 ||

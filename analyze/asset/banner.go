@@ -125,10 +125,12 @@ func Recognise(protocol, banner string) OpenPort {
 		}
 		version, update := "*", "*"
 		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
-			s.Version, version = m[1]+m[2], m[1]+m[2]
+			s.Version = m[1] + m[2]
+			version = m[1] + m[2]
 			// A suffix such as OpenSSH's "p1" goes into the CPE's update field. A single letter stays in the version.
 			if len(m[2]) > 1 {
-				version, update = m[1], m[2]
+				version = m[1]
+				update = m[2]
 			}
 		}
 		s.Product = p.name

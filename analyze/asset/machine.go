@@ -60,7 +60,8 @@ func (m *Machine) Sound() bool {
 // their users.
 func (m *Machine) Anonymous() *Machine {
 	c := *m
-	c.Names, c.Marks = nil, nil
+	c.Names = nil
+	c.Marks = nil
 	return &c
 }
 

@@ -89,7 +89,8 @@ func (u *update) add(list *[]string, texts ...string) {
 func (u *update) set(field *string, text string) {
 	text = sanitize(text)
 	if text != "" && text != *field {
-		*field, u.changed = text, true
+		*field = text
+		u.changed = true
 	}
 }
 
@@ -139,7 +140,8 @@ func (u *update) apply() {
 		u.recordChange(Turn{What: CameOnline})
 	}
 	if u.UDPOnly && !s.UDPOnly {
-		u.UDPOnly, u.changed = false, true
+		u.UDPOnly = false
+		u.changed = true
 	}
 	u.applyAddress()
 	u.add(&u.Marks, s.Mark)
@@ -166,7 +168,8 @@ func (u *update) applyAddress() {
 	a := u.sighting.Addr
 	former := u.Leased
 	if u.sighting.Leased && former != a {
-		u.Leased, u.changed = a, true
+		u.Leased = a
+		u.changed = true
 		if former.IsValid() {
 			rest := without(without(u.Addresses, former), a)
 			u.Addresses = []netip.Addr{a}

@@ -91,7 +91,8 @@ func (d *Day) Merge(other *Day) {
 // ByRole returns the day without accounts and undescribed paths, so that it may leave the site.
 func (d *Day) ByRole() Day {
 	out := *d
-	out.Uses, out.indexByLink = nil, nil
+	out.Uses = nil
+	out.indexByLink = nil
 	for _, u := range d.Uses {
 		u.Account = ""
 		if !u.Described && !u.Table {

@@ -158,7 +158,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	pivot := false
 	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil &&
 		(a == nil || reached.stage.isBreach()) {
-		a, pivot = reached.attack, true
+		a = reached.attack
+		pivot = true
 	}
 	if a == nil && outward && f.Stage != "" {
 		a = j.progressByVictim[victim].attack.ifActiveAt(f)

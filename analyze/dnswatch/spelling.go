@@ -179,9 +179,11 @@ func countChars(label string) (c charStats) {
 		}
 		switch {
 		case class == digit:
-			c.digits, run = c.digits+1, 0
+			c.digits = c.digits + 1
+			run = 0
 		case class == other:
-			c.hyphens, run = c.hyphens+1, 0
+			c.hyphens = c.hyphens + 1
+			run = 0
 		case strings.IndexByte("aeiouy", b) >= 0:
 			class = vowel
 			c.vowels = c.vowels + 1

@@ -100,7 +100,8 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	}
 	t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval)
 	if t.bytes <= 0 {
-		t.bytes, t.messages = 0, 0
+		t.bytes = 0
+		t.messages = 0
 	}
 	t.last = at
 	t.bytes = t.bytes + float64(carried)

@@ -247,7 +247,8 @@ func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bo
 	}
 	delete(p.trails, host)
 	if minute := time.Now().Truncate(time.Minute); !minute.Equal(p.minute) {
-		p.minute, p.hits = minute, 0
+		p.minute = minute
+		p.hits = 0
 	}
 	p.hits++
 	return p.hits <= maxHitsPerMinute

@@ -53,7 +53,9 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		return res
 	}
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
-	a.opt.Names, a.opt.Thresholds = nil, "" // trial compilations must have no side effects
+	// trial compilations must have no side effects
+	a.opt.Names = nil
+	a.opt.Thresholds = ""
 	for i, s := range sources {
 		a.all = append(a.all, parseEntries(i, s.Name, s.Text)...)
 	}
@@ -208,7 +210,8 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	}
 	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
 	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
-		e.on, e.switched = false, changeNumber
+		e.on = false
+		e.switched = changeNumber
 		return false
 	}
 	next := entry{rule: parseRule(after)}

@@ -146,7 +146,8 @@ func New(words []string, note string) (c Change, err error) {
 		if len(rest) != 2 {
 			return c, errors.New(`want: modify SELECTOR "PATTERN" "REPLACEMENT"`)
 		}
-		c.Value, c.With = rest[0], rest[1]
+		c.Value = rest[0]
+		c.With = rest[1]
 		err = c.compileModify()
 	default:
 		return c, fmt.Errorf("the action is %.40q: want disable, enable, level, threshold or modify", words[0])

@@ -54,7 +54,8 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 		return parseLines(text, func(line string) (Change, error) {
 			selector, note := line, ""
 			if at := trailingNote.FindStringIndex(line); at != nil {
-				selector, note = line[:at[0]], line[at[1]:]
+				selector = line[:at[0]]
+				note = line[at[1]:]
 			}
 			return New([]string{kind, selector}, note)
 		})

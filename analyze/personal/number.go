@@ -47,7 +47,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		if !isStandalone(text, from, to) {
 			continue
 		}
-		n.from, n.to = from, to
+		n.from = from
+		n.to = to
 		digits := text[from:to]
 		// Strip China's country code from a phone number.
 		if prefixLen := len(digits) - digitsMin; prefixLen > 0 &&

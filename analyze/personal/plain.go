@@ -91,7 +91,8 @@ func unescape(text []byte) []byte {
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
 		if err != nil || isDigit(after[0]) { // a digit is not an octal escape, as in D:\13912345678
-			r, tail = '\\', escape[1:]
+			r = '\\'
+			tail = escape[1:]
 		}
 		out = utf8.AppendRune(append(out, before...), r)
 		text = text[len(before)+len(escape)-len(tail):]

@@ -22,7 +22,8 @@ func (v *eventView) setEvent(e *event.Event) {
 	ingested := time.Unix(0, e.Ingest).UTC()
 	ahead := aheadMax
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
-		v.arrived, ahead = ingested, logAheadMax
+		v.arrived = ingested
+		ahead = logAheadMax
 	}
 	if e.Time == 0 || v.at.Sub(ingested) > ahead {
 		v.at = ingested

@@ -123,7 +123,8 @@ func (v *eventView) place() string {
 	region := v.Text(event.SourceGeoRegionName)
 	if v.site.Places != nil {
 		if p, ok := v.site.Places.Find(a); ok {
-			country, region = p.Country, p.Region
+			country = p.Country
+			region = p.Region
 		}
 	}
 	return cmp.Or(strings.TrimSpace(country+" "+region), dnswatch.Network(a).String())

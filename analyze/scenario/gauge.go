@@ -84,7 +84,8 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		b.values = b.values[min(drops, len(b.values)):]
 	// The clock was set back. Keep the level and restart the timing.
 	case passed < -lateMax:
-		b.since, b.leaked = s.at, s.at
+		b.since = s.at
+		b.leaked = s.at
 	}
 	drops := sigma.Repeats(s.Event)
 	if st.of.read != nil {

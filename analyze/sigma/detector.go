@@ -112,7 +112,8 @@ func (f *Finding) alert() *alert.Alert {
 		}
 		a.Metadata["title_zh"] = []string{f.Rule.TitleZH}
 	}
-	a.First, a.Last = a.Time, a.Time
+	a.First = a.Time
+	a.Last = a.Time
 	if m := f.Match; m != nil {
 		a.First, a.Last, a.Entity, a.Events = time.Unix(0, m.First).UTC(), time.Unix(0, m.Last).UTC(), f.group(), nil
 		a.Time = a.Last

@@ -81,7 +81,8 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 
 // begin sorts the event's fields into the slots of the matcher.
 func (ev *Evaluator) begin(m *matcher, e *event.Event) {
-	ev.m, ev.e = m, e
+	ev.m = m
+	ev.e = e
 	ev.generation++
 	// known stores the generation shifted left by one bit, so it must wrap before that overflows.
 	if ev.generation >= 1<<31 {

@@ -193,7 +193,8 @@ func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 
 // setBuffer makes a sticky buffer current. A sticky buffer, such as http.uri, applies to all keywords that follow it.
 func (b *builder) setBuffer(bf *buffer) {
-	b.sticky, b.inBase64Data = true, false
+	b.sticky = true
+	b.inBase64Data = false
 	b.cur = &stepList{buffer: bf}
 }
 

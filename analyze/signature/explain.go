@@ -186,7 +186,8 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		e.out.Packets++
 	}
 	traces := e.trace(p, f, dir)
-	e.matched, e.raised = false, false
+	e.matched = false
+	e.raised = false
 	e.worker.Packet(p, f, dir)
 	if e.matched {
 		e.out.Matches++

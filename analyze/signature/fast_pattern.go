@@ -56,7 +56,8 @@ func (b *builder) choosePattern() prefilterPattern {
 		}
 		if best.part == onPayload {
 			if from, to, ok := b.out.payload.Bounds(chosen); ok && b.out.anchored {
-				best.from, best.to = from, to
+				best.from = from
+				best.to = to
 			}
 			return best
 		}
@@ -73,7 +74,8 @@ func (b *builder) choosePattern() prefilterPattern {
 	}
 	if best.part >= 0 {
 		if from, to, ok := b.out.parts[best.part].program.Bounds(chosen); ok {
-			best.from, best.to = from, to
+			best.from = from
+			best.to = to
 		}
 	}
 	return best

@@ -32,7 +32,8 @@ func (b *builder) header() *Refusal {
 	case "reject", "rejectsrc", "rejectdst", "rejectboth":
 		s.Action = Reject
 	case "config":
-		s.Action, s.NoAlert = Alert, true
+		s.Action = Alert
+		s.NoAlert = true
 	default:
 		return b.refuseAt(src.Action.Pos, src.Action.Text, "action is not alert, pass, drop, reject or config")
 	}
@@ -88,9 +89,11 @@ func (b *builder) protocol(name string) string {
 	case "tcp":
 		s.protos = protoTCP
 	case "tcp-pkt":
-		s.protos, s.wantsPacket = protoTCP, true
+		s.protos = protoTCP
+		s.wantsPacket = true
 	case "tcp-stream":
-		s.protos, s.wantsStream = protoTCP, true
+		s.protos = protoTCP
+		s.wantsStream = true
 	case "udp":
 		s.protos = protoUDP
 	case "icmp":

@@ -68,7 +68,8 @@ func (s *txSide) progressOf(buffer, value int) *scanProgress {
 }
 
 func (t *txState) reset(set *Set) {
-	t.set, t.bits = set, t.bits[:0]
+	t.set = set
+	t.bits = t.bits[:0]
 	for i := range t.sides {
 		x := &t.sides[i]
 		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], progress: x.progress[:0]}
@@ -146,7 +147,8 @@ func (w *Worker) evaluateTx(t *txView) {
 		w.currentTxApp = txApp
 		w.currentTxState = state
 		w.tryCandidates(t, state, progress, complete, bodyDue)
-		w.currentTxApp, w.currentTxState = 0, nil
+		w.currentTxApp = 0
+		w.currentTxState = nil
 	}
 	w.releaseTxState(t, state)
 }

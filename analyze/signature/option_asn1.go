@@ -39,7 +39,8 @@ func optASN1(b *builder, o rule.Option) error {
 			if err != nil {
 				return err
 			}
-			spec.oversize, spec.hasOversize = n, true
+			spec.oversize = n
+			spec.hasOversize = true
 		case "absolute_offset", "relative_offset":
 			n, err := b.number(strings.TrimSpace(value), -65535, 65535)
 			if err != nil {

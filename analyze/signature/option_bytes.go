@@ -122,7 +122,8 @@ func (b *builder) useDCE(src *inspect.Source) {
 	b.out.dce = true
 	carriers, flows := appsForName(flow.AppDCERPC)
 	if b.txApps == 0 {
-		b.txApps, b.out.apps = carriers, flows
+		b.txApps = carriers
+		b.out.apps = flows
 	}
 }
 

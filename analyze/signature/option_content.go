@@ -338,7 +338,8 @@ func optAbsent(b *builder, o rule.Option) error {
 		return errorAt(0, "absent takes no value but or_else")
 	}
 	l := b.commitList()
-	l.absent, l.orElse = true, o.HasValue
+	l.absent = true
+	l.orElse = o.HasValue
 	return nil
 }
 

@@ -214,7 +214,8 @@ func optDatarep(b *builder, o rule.Option) error {
 	if spec.subdomains {
 		return errorAt(0, "match subdomain is for dataset, not datarep")
 	}
-	spec.name, spec.scored = parts[0], true
+	spec.name = parts[0]
+	spec.scored = true
 	d, err := b.openDataset(spec)
 	if err != nil {
 		return err

@@ -61,7 +61,8 @@ func optFlow(b *builder, o rule.Option) error {
 		case "stateless":
 			// Any state matches.
 		case "only_stream":
-			s.wantsStream, s.onlyStream = true, true
+			s.wantsStream = true
+			s.onlyStream = true
 		case "no_stream":
 			s.wantsPacket = true
 		case "only_frag":

@@ -511,7 +511,8 @@ func optRPC(b *builder, o rule.Option) error {
 		if err != nil {
 			return err
 		}
-		want[i], specified[i] = n, true
+		want[i] = n
+		specified[i] = true
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		data := p.Payload

@@ -183,7 +183,8 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 			continue
 		}
 		t := compile(stages[at:])
-		t.app, t.dirs = app, 1<<dir
+		t.app = app
+		t.dirs = 1 << dir
 		// On a side that was never sent, only a stage that needs no progress can match.
 		if test := t.test; stages[at].Need > 0 {
 			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
@@ -202,7 +203,8 @@ func atStage(stages []field.Stage) appTest {
 	s := stages[0]
 	t := appTest{need: field.After(s.Need), test: func(v *field.View) bool { return s.Passed == nil || s.Passed(v) }}
 	if len(stages) > 1 && stages[1].Need > s.Need {
-		t.late, t.until = true, stages[1].Need
+		t.late = true
+		t.until = stages[1].Need
 	}
 	return t
 }

@@ -50,12 +50,15 @@ type rateWindow struct {
 
 // isElephant updates the rate of a direction and reports whether it has ever reached the elephant rate.
 func (w *Worker) isElephant(dir flow.Direction) bool {
-	r, have := w.rare(), w.flow.Count[dir].Bytes
+	r := w.rare()
+	have := w.flow.Count[dir].Bytes
 	x := &r.rates[dir]
 	if now := w.pkt.Time; now.Sub(x.start) > elephantTime {
-		x.start, x.bytes = now, have
+		x.start = now
+		x.bytes = have
 		if now.Sub(w.flow.First) <= elephantTime { // a young flow is measured from its start
-			x.start, x.bytes = w.flow.First, 0
+			x.start = w.flow.First
+			x.bytes = 0
 		}
 	}
 	r.elephant[dir] = r.elephant[dir] || have-x.bytes >= elephantBytes

@@ -210,7 +210,8 @@ func optTag(b *builder, o rule.Option) error {
 		if !ok {
 			return errorAt(0, "tag counts packets, bytes or seconds")
 		}
-		spec.count, spec.metric = n, metric
+		spec.count = n
+		spec.metric = metric
 	default:
 		return errorAt(0, "want tag:session|host[,count,packets|bytes|seconds][,src|dst]")
 	}

@@ -62,7 +62,8 @@ func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 	}
 	for _, m := range k.members {
 		if d := h.Diff(m.hash); d < nearest || d == nearest && m.family < name {
-			name, nearest = m.family, d
+			name = m.family
+			nearest = d
 		}
 	}
 	r = Reason{

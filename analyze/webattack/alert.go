@@ -143,7 +143,8 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	// An unknown outcome keeps the detection's level. The cases below raise it after a success.
 	case v.outcome != alert.OutcomeSucceeded:
 	case d.level == alert.High:
-		level, stage = alert.Critical, "execution"
+		level = alert.Critical
+		stage = "execution"
 	default:
 		level = alert.High
 	}

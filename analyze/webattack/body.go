@@ -9,7 +9,8 @@ import (
 // scanBody scans a body according to both its content and its declared type, because not all applications check the
 // type.
 func (s *scanner) scanBody(body, contentType string) {
-	s.part, s.name = partBody, ""
+	s.part = partBody
+	s.name = ""
 	if hasPrefixFold(contentType, "multipart/") && s.scanMultipart(body) {
 		return
 	}
@@ -181,7 +182,8 @@ func (s *scanner) scanXML(text string) bool {
 		if end < 0 {
 			break
 		}
-		s.name, text = rest[:end], rest[end:]
+		s.name = rest[:end]
+		text = rest[end:]
 		// Scan the quoted attribute values up to the end of the tag, except in declarations.
 		declaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
 		for {
@@ -239,7 +241,8 @@ func (s *scanner) scanMultipart(body string) bool {
 			name, file = parseDisposition(line, name, file)
 		}
 		content = strings.TrimSuffix(content, "\r")
-		s.part, s.name = partBody, ""
+		s.part = partBody
+		s.name = ""
 		if !isPlainName(name) {
 			s.scanValue(name)
 		}
@@ -267,7 +270,8 @@ func parseDisposition(line, name, file string) (string, string) {
 		terminator := ";"
 		rest = strings.TrimLeft(rest, " \t")
 		if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
-			terminator, rest = rest[:1], rest[1:]
+			terminator = rest[:1]
+			rest = rest[1:]
 		}
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
@@ -291,7 +295,8 @@ func (s *scanner) scanFile(name, content string) {
 	if !s.spendBudget(content[:len(content)/8]) { // cheaper, as most of a file is only searched for a few bytes
 		return
 	}
-	s.part, s.name = partFile, name
+	s.part = partFile
+	s.name = name
 	// Look for ".." as a whole path element.
 	if i := max(strings.Index(name, "../"),
 		strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
@@ -319,7 +324,8 @@ func (s *scanner) scanUpload(name, content string) {
 		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
 			strings.HasPrefix(content, "<jsp")) {
 		part := s.part
-		s.part, s.name = partFile, name
+		s.part = partFile
+		s.name = name
 		s.recordHit(h, content)
 		s.part = part
 	}

@@ -174,9 +174,11 @@ func decodeOverlong(dst []byte, s string) []byte {
 		switch {
 		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81.
 		case c&0xfe == 0xc0 && i+1 < len(s):
-			c, i = c<<6&0x40|s[i+1]&0x3f, i+1
+			c = c<<6&0x40 | s[i+1]&0x3f
+			i = i + 1
 		case c == 0xe0 && i+2 < len(s) && s[i+1]&0xfe == 0x80:
-			c, i = s[i+1]<<6&0x40|s[i+2]&0x3f, i+2
+			c = s[i+1]<<6&0x40 | s[i+2]&0x3f
+			i = i + 2
 		}
 		dst = append(dst, c)
 	}

@@ -68,7 +68,8 @@ func (s *scanner) scanTarget(uri string) {
 		path = path[scheme+3:]
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
-	s.part, s.name = partPath, ""
+	s.part = partPath
+	s.name = ""
 	// Skip ordinary paths: those with no special characters but slashes and dots, and no sign of a traversal or a
 	// sensitive directory.
 	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") ||
@@ -153,7 +154,8 @@ func (s *scanner) scanHeader(name, value string) {
 	if len(value) < 4 || name == ":path" {
 		return
 	}
-	s.part, s.name = partHeader, name
+	s.part = partHeader
+	s.name = name
 	switch {
 	case strings.EqualFold(name, "cookie"):
 		s.scanCached(value, (*scanner).scanCookies)
@@ -167,7 +169,8 @@ func (s *scanner) scanHeader(name, value string) {
 }
 
 func (s *scanner) scanCookies(list string) {
-	s.part, s.name = partCookie, ""
+	s.part = partCookie
+	s.name = ""
 	if strings.Contains(list, "{") { // such payloads contain semicolons of their own
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
@@ -178,7 +181,8 @@ func (s *scanner) scanCookies(list string) {
 		name, value, has := strings.Cut(cookie, "=")
 		s.name = name
 		if !has || !isPlainName(name) {
-			s.name, value = "", cookie
+			s.name = ""
+			value = cookie
 		}
 		if len(value) > 2 && value[0] == '"' && value[len(value)-1] == '"' {
 			value = value[1 : len(value)-1]

@@ -142,7 +142,8 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		return
 	}
 	if dir == flow.ToServer && !ahead {
-		a.delivered, *slot = true, id
+		a.delivered = true
+		*slot = id
 	}
 	if a.reported || a.observeResponse(t, p.Time) {
 		in.report(a)
@@ -231,7 +232,8 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 			}
 			in.report(a)
 		}
-		in.queue[0], in.queue = nil, in.queue[1:]
+		in.queue[0] = nil
+		in.queue = in.queue[1:]
 	}
 }
 

@@ -89,7 +89,8 @@ func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	const searchesMax = 50
 	searches := 0
 	for _, b := range blocks {
-		refs, governmentLinks := p.Refs[b.first:b.last], 0
+		refs := p.Refs[b.first:b.last]
+		governmentLinks := 0
 		for _, r := range refs {
 			if r.URL.Host != p.URL.Host && strings.HasSuffix(r.URL.Hostname(), ".gov.cn") {
 				governmentLinks++

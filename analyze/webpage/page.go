@@ -197,7 +197,8 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	class, _, _ := strings.Cut(attr(n, "class"), " ")
 	name := n.Data + "." + withoutDigits(Clip(class))
 	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+name)))
-	inherited.parent, inherited.menuLevelsLeft = name, inherited.menuLevelsLeft-1
+	inherited.parent = name
+	inherited.menuLevelsLeft = inherited.menuLevelsLeft - 1
 	if isMenu(n) {
 		inherited.menuLevelsLeft = menuLevels
 	}

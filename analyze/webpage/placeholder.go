@@ -127,7 +127,8 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 		if isHan(r) {
 			weight = 3
 		}
-		totalWeight, unknownRun = totalWeight+weight, unknownRun+weight
+		totalWeight = totalWeight + weight
+		unknownRun = unknownRun + weight
 		if known[at] {
 			unknownRun = 0
 		} else {

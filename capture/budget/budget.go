@@ -45,7 +45,8 @@ func (b *Budget) Join() *Share {
 	s := &Share{budget: b}
 	for i := range s.rings {
 		head := &s.rings[i]
-		head.next, head.prev = head, head
+		head.next = head
+		head.prev = head
 	}
 	return s
 }
@@ -189,8 +190,10 @@ func (a *Account) link(class uint8) {
 	}
 	a.class = class
 	head := &a.share.rings[class]
-	a.prev, a.next = head.prev, head
-	a.prev.next, head.prev = a, a
+	a.prev = head.prev
+	a.next = head
+	a.prev.next = a
+	head.prev = a
 }
 
 func (a *Account) unlink() {

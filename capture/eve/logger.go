@@ -90,7 +90,8 @@ func (l *Logger) Alert(a Alert) { l.alerts = append(l.alerts, a) }
 // Flush writes the buffered lines to the output.
 func (l *Logger) Flush() error {
 	l.out.write(l.buf, l.lines)
-	l.buf, l.lines = l.buf[:0], 0
+	l.buf = l.buf[:0]
+	l.lines = 0
 	return l.out.Err()
 }
 
@@ -100,7 +101,8 @@ func (l *Logger) endRecord() {
 	l.lines++
 	if len(l.buf) >= bufferBytes {
 		l.out.write(l.buf, l.lines)
-		l.buf, l.lines = l.buf[:0], 0
+		l.buf = l.buf[:0]
+		l.lines = 0
 	}
 }
 

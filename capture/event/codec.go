@@ -120,7 +120,8 @@ func (b *Batch) Decode(src []byte) error {
 	var e Event
 	var prev Head
 	for i := 0; i < count && !d.failed; i++ {
-		e.fields, e.text = e.fields[:0], e.text[:0]
+		e.fields = e.fields[:0]
+		e.text = e.text[:0]
 		e.Time, e.Ingest = prev.Time+d.varint(), prev.Ingest+d.varint()
 		e.Sequence = prev.Sequence + uint64(d.varint())
 		e.Kind = d.readTableRef(kinds)

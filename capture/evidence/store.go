@@ -297,8 +297,10 @@ func (s *Store) dequeue() (j job, queueShort, ok bool) {
 	for {
 		for i, q := range s.queue {
 			if len(q) > 0 {
-				j, q[0] = q[0], job{}
-				s.queue[i], s.writing = q[1:], true
+				j = q[0]
+				q[0] = job{}
+				s.queue[i] = q[1:]
+				s.writing = true
 				s.queued.add(j.origin, -s.queueCost(j))
 				return j, s.queued.used <= s.queued.limit/32, true
 			}

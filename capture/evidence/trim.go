@@ -141,7 +141,8 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 
 // recount recomputes the total size and the per-level statistics. s.mu must be held.
 func (s *Store) recount() {
-	s.bytes, s.stats.Levels = 0, [4]Reach{}
+	s.bytes = 0
+	s.stats.Levels = [4]Reach{}
 	for i := range s.files {
 		s.countFile(&s.files[i])
 	}

@@ -195,7 +195,8 @@ func zipNames(w window) []string {
 	for at := 0; len(names) < 64 && w.hasAt(at, "PK\x03\x04"); {
 		// A local header has 30 bytes, with the flags at offset 6 and the compressed size at 18. The name and the extra
 		// field follow it.
-		nameLen, extraLen := w.le16(at+26), w.le16(at+28)
+		nameLen := w.le16(at + 26)
+		extraLen := w.le16(at + 28)
 		if at+30+nameLen > len(w) {
 			break
 		}

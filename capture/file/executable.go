@@ -198,7 +198,8 @@ func identifyELF(b []byte) (Type, bool) {
 func hasInterpreter(w window, bigEndian bool) bool {
 	u16, u32 := w.le16, w.le32
 	if bigEndian {
-		u16, u32 = w.be16, w.be32
+		u16 = w.be16
+		u32 = w.be32
 	}
 	// Read e_phoff, e_phentsize and e_phnum. They are at other offsets in a 64-bit file, of whose e_phoff only the low
 	// half is read.

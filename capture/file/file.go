@@ -166,7 +166,8 @@ func (f *File) Gap(n int64) {
 		return
 	}
 	f.Size += uint64(max(n, 0))
-	f.gap, f.hashes = true, nil
+	f.gap = true
+	f.hashes = nil
 }
 
 // Close ends the file after all its bytes, except for gaps, have been written.
@@ -227,7 +228,8 @@ func (f *File) TakeLog() bool {
 func (f *File) Release() {
 	f.dropTail()
 	f.account.Give(budget.Files, f.charged)
-	f.account, f.charged = nil, 0
+	f.account = nil
+	f.charged = 0
 }
 
 // dropTail frees the bytes buffered for the store.
@@ -236,5 +238,6 @@ func (f *File) dropTail() {
 	if f.reservedBytes > 0 {
 		f.cfg.Store.release(f.reservedBytes)
 	}
-	f.reservedBytes, f.tail = 0, nil
+	f.reservedBytes = 0
+	f.tail = nil
 }

@@ -259,7 +259,9 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 	}
 	select {
 	case s.queue <- pending:
-		f.reservedBytes, f.tail = 0, nil // the queue owns the buffer
+		// the queue owns the buffer
+		f.reservedBytes = 0
+		f.tail = nil
 		return true
 	default:
 		s.release(len(f.Data))

@@ -226,7 +226,8 @@ func describeLines(b []byte) string {
 		i := bytes.IndexByte(rest, '\n')
 		line := rest
 		if i >= 0 {
-			line, rest = rest[:i], rest[i+1:]
+			line = rest[:i]
+			rest = rest[i+1:]
 			if len(line) > 0 && line[len(line)-1] == '\r' {
 				crlf++
 				line = line[:len(line)-1]

@@ -107,7 +107,8 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	var out []bpf.Instruction // in reverse order
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
 	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
-	distToEnd[1], distToEnd[0] = 1, 2
+	distToEnd[1] = 1
+	distToEnd[0] = 2
 	labelsAtStep := map[int][]int{}
 	for l, i := range e.labelSteps {
 		if l > 1 && i >= 0 {

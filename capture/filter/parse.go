@@ -266,7 +266,8 @@ func (p *parser) parseRelation() (*node, bool, error) {
 		start+1 < len(p.toks) && p.toks[start+1].text == "[" {
 		return nil, false, err
 	}
-	p.pos, p.depth = start, depth
+	p.pos = start
+	p.depth = depth
 	return nil, false, nil
 }
 

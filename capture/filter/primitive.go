@@ -56,7 +56,8 @@ func (p *parser) parsePrimitive() (*node, error) {
 // parseQualifiers reads proto, direction and kind, as far as they are given.
 func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 	if t := p.peek(); t.kind == tokWord && protoWords[t.text] {
-		q.proto, given = t.text, true
+		q.proto = t.text
+		given = true
 		p.pos++
 	}
 	if p.isWord("src") || p.isWord("dst") {
@@ -73,7 +74,8 @@ func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 		}
 	}
 	if t := p.peek(); t.kind == tokWord && kindWords[t.text] {
-		q.kind, given = t.text, true
+		q.kind = t.text
+		given = true
 		p.pos++
 	}
 	return q, given

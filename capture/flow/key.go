@@ -57,7 +57,8 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 	if swapped {
 		src, dst, sport, dport = dst, src, dport, sport
 	}
-	k.a, k.b = src, dst
+	k.a = src
+	k.b = dst
 	k.rest = uint64(sport)<<48 | uint64(dport)<<32 | uint64(proto)<<16 | uint64(p.IPVersion)<<8 | uint64(p.Depth)
 	k.vlan = uint64(p.VLAN[0])<<32 | uint64(p.VLAN[1])<<16 | uint64(p.VLAN[2])
 	return swapped, true

@@ -131,7 +131,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 	var renewed bool
 	f, hash, spilled := t.find(&key, swapped, true)
 	if f != nil {
-		hash, spilled = f.link.hash, f.link.spilled
+		hash = f.link.hash
+		spilled = f.link.spilled
 		dir = f.direction(swapped)
 		switch {
 		case t.age-f.link.lastSeen > t.lists[f.link.list].timeout:
@@ -221,7 +222,8 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	f.link.hash = hash
 	src := netip.AddrPortFrom(p.Src, p.SrcPort)
 	dst := netip.AddrPortFrom(p.Dst, p.DstPort)
-	f.Client, f.Server = src, dst
+	f.Client = src
+	f.Server = dst
 	// group selects the timeout lists: 0 for TCP, 1 for UDP, 2 for ICMP and 3 for other protocols.
 	group := 3
 	switch p.Kind {
@@ -229,7 +231,8 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 		t.stats.TCP++
 		group = 0
 		if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN|packet.ACK {
-			f.Client, f.Server = dst, src
+			f.Client = dst
+			f.Server = src
 			f.link.clientIsB = !swapped
 		}
 	case packet.KindUDP:
@@ -397,7 +400,8 @@ func (t *Table) finish(f *Flow, reason EndReason) {
 func (t *Table) pushBack(f *Flow) {
 	l := &t.lists[f.link.list]
 	l.count++
-	f.link.prev, f.link.next = l.tail, nil
+	f.link.prev = l.tail
+	f.link.next = nil
 	if l.tail != nil {
 		l.tail.link.next = f
 	} else {
@@ -419,7 +423,8 @@ func (t *Table) unlink(f *Flow) {
 	} else {
 		l.tail = f.link.prev
 	}
-	f.link.next, f.link.prev = nil, nil
+	f.link.next = nil
+	f.link.prev = nil
 }
 
 // Tick moves the clock without a packet.

@@ -127,7 +127,8 @@ func (r *Reader) reservePending(key stream, size int) *pending {
 		m.waiting.Add(1)
 	}
 	p := m.find(key)
-	p.size, m.pendingBytes = p.size+size, m.pendingBytes+size
+	p.size = p.size + size
+	m.pendingBytes = m.pendingBytes + size
 	return p
 }
 
@@ -217,7 +218,8 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 		switch {
 		case p.args != nil:
 			r.resetEvent(e, nil)
-			e.Kind, e.Time = kindAudit, p.fields.Time
+			e.Kind = kindAudit
+			e.Time = p.fields.Time
 			e.Str(event.EventKind, "event")
 			e.Str(event.LogsourceProduct, "linux")
 			p.fillProcessStart(e)

@@ -99,7 +99,8 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		r.convert(e)
 		return Read
 	}
-	r.wrapped, r.envelope.Time = true, e.Time
+	r.wrapped = true
+	r.envelope.Time = e.Time
 	line, envelopeStart := e.Raw(f), 0
 	if doc, at := postedDocument(e); doc != nil {
 		line = doc

@@ -119,7 +119,8 @@ func (r *Reader) applyDirective(line []byte) bool {
 	value = strings.TrimSpace(value)
 	switch short := strings.Clone(value[:min(len(value), 64)]); name {
 	case "Software":
-		l.software, l.local = short, false
+		l.software = short
+		l.local = false
 	case "Date":
 		l.day, _, _ = strings.Cut(short, " ")
 	case "Time Format":
@@ -144,7 +145,8 @@ func (l *layout) setColumns(fields string) {
 	if len(names) == 0 || len(names) > columnsMax {
 		return
 	}
-	l.names, l.kind = names, kindW3C
+	l.names = names
+	l.kind = kindW3C
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
 	case has("src-ip") && has("tcpflags"):

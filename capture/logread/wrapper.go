@@ -70,7 +70,8 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 				return r.parseRecord(line, e)
 			}
 		}
-		r.wrapped, r.isPosted = true, false
+		r.wrapped = true
+		r.isPosted = false
 		r.inner[depth] = append(r.inner[depth][:0], inner...)
 		line, ok = r.join(r.inner[depth], more)
 		if !ok {
@@ -288,7 +289,8 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 		}
 	}
 	if l.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
-		e.Time, r.assumedZone = l.Time, nil
+		e.Time = l.Time
+		r.assumedZone = nil
 	}
 	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
 		fields := l.Fields()

@@ -103,7 +103,8 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 				lost = total
 			}
 		}
-		d.Bytes, d.peer = buf[:n], peer
+		d.Bytes = buf[:n]
+		d.peer = peer
 		if err := handle(from, &d); err != nil {
 			return err
 		}

@@ -77,7 +77,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	if h.Host == nil {
 		h.Level = levelIn(rest)
 		if h.PID == nil && isLevel(h.Program) {
-			h.Program, h.Message = nil, rest
+			h.Program = nil
+			h.Message = rest
 		}
 	}
 }
@@ -118,7 +119,8 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 		if n <= 0 {
 			return false
 		}
-		words[i], rest = rest[:n], rest[n+1:]
+		words[i] = rest[:n]
+		rest = rest[n+1:]
 	}
 	n := structuredDataLen(rest)
 	if n < 0 {
@@ -129,7 +131,8 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 		nilIfDash(words[4])
 	h.Data = nilIfDash(rest[:n])
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
-	h.Body, h.Message = rest, rest
+	h.Body = rest
+	h.Message = rest
 	return true
 }
 
@@ -186,7 +189,8 @@ func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	if at < len(b) && b[at] != ' ' { // a date glued to text is part of the message
 		return -1
 	}
-	h.Time, h.Zoned = t, zoned
+	h.Time = t
+	h.Zoned = zoned
 	return at
 }
 
@@ -247,7 +251,8 @@ func (h *Header) parseProgram(b []byte) []byte {
 		if end == len(b) || b[end] != ']' || len(pid) == 0 {
 			return b
 		}
-		h.Program, h.PID = name, pid
+		h.Program = name
+		h.PID = pid
 		rest := b[end+1:]
 		if len(rest) > 0 && rest[0] == ':' {
 			rest = rest[1:]

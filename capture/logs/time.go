@@ -308,7 +308,8 @@ func (s *timeScanner) zone() (offset int, ok bool) {
 	if spaced && s.at+4 < len(s.b) {
 		switch string(s.b[s.at : s.at+4]) {
 		case "GMT+", "GMT-", "UTC+", "UTC-":
-			s.at, hourDigits = s.at+3, 1
+			s.at = s.at + 3
+			hourDigits = 1
 		}
 	}
 	switch c := s.peek(); {

@@ -156,7 +156,8 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 			continue
 		}
 		flush(i)
-		name, valueStart = text[next:next+n], next+n+1
+		name = text[next : next+n]
+		valueStart = next + n + 1
 		i = valueStart
 	}
 	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))

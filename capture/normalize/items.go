@@ -17,7 +17,8 @@ func (m *fieldMapping) writeList(ps *parseState, name event.Name, v []byte) bool
 	for len(v) > 0 && n < len(texts) {
 		item := v
 		if i := bytes.IndexAny(v, ",;|"); i >= 0 {
-			item, v = v[:i], v[i+1:]
+			item = v[:i]
+			v = v[i+1:]
 		} else {
 			v = nil
 		}

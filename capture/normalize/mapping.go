@@ -99,7 +99,8 @@ func (c *compiler) compileMapping(m yamlMember, node yamlNode) (fieldMapping, bo
 	}
 	separator := "|"
 	if strings.Contains(words[0], "+") {
-		separator, mapping.joined = "+", true
+		separator = "+"
+		mapping.joined = true
 	}
 	for name := range strings.SplitSeq(words[0], separator) {
 		mapping.slots = append(mapping.slots, c.slot(node, name))
@@ -124,7 +125,8 @@ func (c *compiler) compileModifiers(
 			continue
 		}
 		if k, ok := valueKinds[word]; ok {
-			mapping.as, hasType = k, true
+			mapping.as = k
+			hasType = true
 			rest := strings.Join(words[i+1:], " ")
 			switch {
 			case k == asTime || k == asUTC:

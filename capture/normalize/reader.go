@@ -70,7 +70,8 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	ps.unwrapRelayHeader()
 	p := r.choosePack(r.packs.current())
 	h = ps.header // may have changed to the device's header, if a relay's came first
-	r.last, ps.assumedZone = p, nil
+	r.last = p
+	ps.assumedZone = nil
 	if !h.Time.IsZero() {
 		e.Time = h.Time.UnixNano()
 		if !h.Zoned {
@@ -78,7 +79,8 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 		}
 	}
 	if p == nil {
-		e.Kind, ps.fate = KindUnread, Unread
+		e.Kind = KindUnread
+		ps.fate = Unread
 		ps.writeHeaderFields()
 		ps.deriveFields(nil)
 	} else {
@@ -92,7 +94,8 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 		ps.writeFields(p)
 		ps.deriveFields(p)
 	}
-	ps.event, ps.header = nil, nil
+	ps.event = nil
+	ps.header = nil
 	return ps.fate
 }
 

@@ -10,7 +10,8 @@ var caseSensitiveMap, caseFoldMap = func() (p, f [256]byte) {
 		if c == ' ' {
 			c = '_'
 		}
-		p[i], f[i] = c, c
+		p[i] = c
+		f[i] = c
 		if c == '-' {
 			f[i] = '_'
 		}

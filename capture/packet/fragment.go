@@ -203,7 +203,8 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 	if !p.MoreFrags {
 		switch {
 		case t.total < 0 || Dies(t.totalTTL, ttl):
-			t.total, t.totalTTL = end, ttl
+			t.total = end
+			t.totalTTL = ttl
 		case t.total != end:
 			t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 		}
@@ -255,8 +256,10 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))
 	// Clear MF and the fragment offset, then recompute the header checksum.
-	h[6], h[7] = h[6]&0xc0, 0
-	h[10], h[11] = 0, 0
+	h[6] = h[6] & 0xc0
+	h[7] = 0
+	h[10] = 0
+	h[11] = 0
 	binary.BigEndian.PutUint16(h[10:], ^fold(sum(0, h[:len(t.header)])))
 }
 
@@ -269,7 +272,8 @@ func (d *Defragmenter) expire(age time.Duration) {
 }
 
 func (d *Defragmenter) link(t *fragTracker) {
-	t.prev, t.next = d.tail, nil
+	t.prev = d.tail
+	t.next = nil
 	if d.tail != nil {
 		d.tail.next = t
 	} else {
@@ -289,7 +293,8 @@ func (d *Defragmenter) unlink(t *fragTracker) {
 	} else {
 		d.tail = t.prev
 	}
-	t.next, t.prev = nil, nil
+	t.next = nil
+	t.prev = nil
 }
 
 func (d *Defragmenter) drop(t *fragTracker) {

@@ -8,7 +8,8 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	}
 	p.Kind = KindICMP
 	h := &p.ICMP
-	h.Type, h.Code = b[0], b[1]
+	h.Type = b[0]
+	h.Code = b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
 	header := icmpv4HeaderLen(b)
 	p.Transport = b[:header]
@@ -87,9 +88,11 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 	}
 	p.Kind = KindICMPv6
 	h := &p.ICMP
-	h.Type, h.Code = b[0], b[1]
+	h.Type = b[0]
+	h.Code = b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
-	p.Transport, p.Payload = b[:8], b[8:]
+	p.Transport = b[:8]
+	p.Payload = b[8:]
 	switch t := h.Type; {
 	// These are echo request and echo reply.
 	case t == 128 || t == 129:

@@ -81,7 +81,8 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 				return p.fail(EventIPv6ExtTruncated)
 			}
 			p.checkExtension(next, b[:n])
-			next, b = b[0], b[n:]
+			next = b[0]
+			b = b[n:]
 		// 44 is the fragment header.
 		case 44:
 			if len(b) < 8 {
@@ -90,7 +91,8 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if stop := p.decodeFragmentHeader(b); stop {
 				return EventNone
 			}
-			next, b = b[0], b[8:]
+			next = b[0]
+			b = b[8:]
 		// 51 is the authentication header (AH).
 		case 51:
 			if len(b) < 8 {
@@ -105,7 +107,8 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if b[2] != 0 || b[3] != 0 {
 				p.Events.Add(EventIPv6ExtAHReserved)
 			}
-			next, b = b[0], b[n:]
+			next = b[0]
+			b = b[n:]
 		// 50 is ESP.
 		case 50:
 			p.markExtension(ExtESP, EventIPv6ExtDuplicateEH)

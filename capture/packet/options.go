@@ -150,7 +150,8 @@ func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 			return false
 		}
 		p.flagDuplicateOption(o.HasWScale)
-		o.HasWScale, o.WScale = true, v[0]
+		o.HasWScale = true
+		o.WScale = v[0]
 		if v[0] > 14 { // RFC 7323 2.3
 			p.Events.Add(EventTCPWScaleOverMax)
 			o.WScale = 14
@@ -175,10 +176,12 @@ func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 	case 19:
 		o.Signed = true
 	case 34:
-		o.FastOpen, o.FastOpenData = true, v
+		o.FastOpen = true
+		o.FastOpenData = v
 	case 254:
 		if len(v) >= 2 && v[0] == 0xf9 && v[1] == 0x89 { // the experimental TFO option
-			o.FastOpen, o.FastOpenData = true, v[2:]
+			o.FastOpen = true
+			o.FastOpenData = v[2:]
 		}
 	}
 	return true

@@ -39,7 +39,8 @@ func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	}
 	inner.inherit(p, b)
 	inner.Depth = p.Depth + 1
-	inner.VLAN, inner.VLANs = [3]uint16{}, 0
+	inner.VLAN = [3]uint16{}
+	inner.VLANs = 0
 	inner.Proto = 0
 	switch etherType {
 	case EtherTypeIPv4, EtherTypeIPv6, EtherTypeVLAN, EtherTypeQinQ, EtherTypeMPLS:

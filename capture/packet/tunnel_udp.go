@@ -73,7 +73,8 @@ func (p *Packet) decodeGTP(inner *Packet) bool {
 			if n == 0 || n > len(b) {
 				return false
 			}
-			next, b = b[n-1], b[n:]
+			next = b[n-1]
+			b = b[n:]
 		}
 	}
 	if len(b) == 0 {

@@ -37,7 +37,8 @@ func (i IP4) Packet(payload []byte) []byte {
 	binary.BigEndian.PutUint16(b[2:], uint16(n+len(payload)))
 	binary.BigEndian.PutUint16(b[4:], i.ID)
 	binary.BigEndian.PutUint16(b[6:], i.Frag)
-	b[8], b[9] = i.TTL, i.Proto
+	b[8] = i.TTL
+	b[9] = i.Proto
 	src, dst := i.Src.As4(), i.Dst.As4()
 	copy(b[12:], src[:])
 	copy(b[16:], dst[:])
@@ -51,7 +52,8 @@ func IP6(src, dst netip.Addr, next uint8, payload []byte) []byte {
 	b := make([]byte, 40, 40+len(payload))
 	b[0] = 0x60
 	binary.BigEndian.PutUint16(b[4:], uint16(len(payload)))
-	b[6], b[7] = next, 64
+	b[6] = next
+	b[7] = 64
 	s, d := src.As16(), dst.As16()
 	copy(b[8:], s[:])
 	copy(b[24:], d[:])

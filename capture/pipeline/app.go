@@ -21,11 +21,13 @@ const (
 func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
 	var fs *flowState
 	if n := len(pi.free); n > 0 {
-		fs, pi.free = pi.free[n-1], pi.free[:n-1]
+		fs = pi.free[n-1]
+		pi.free = pi.free[:n-1]
 	} else {
 		fs = &flowState{}
 	}
-	fs.pipeline, fs.flow = pi, f
+	fs.pipeline = pi
+	fs.flow = f
 	pi.share.Open(&fs.live.Account, fs)
 	return fs
 }
@@ -136,7 +138,8 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	fs.parser.End(&pi.ctx, flow.ToClient, nil)
 	pi.afterParserCall(fs)
 	fs.endFrames()
-	fs.parser, f.AppBefore = nil, f.App
+	fs.parser = nil
+	f.AppBefore = f.App
 	fs.restarts++
 	if fs.restarts > restartsMax {
 		pi.stopApp(f, fs)

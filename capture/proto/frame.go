@@ -97,7 +97,8 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 
 // Datagram calls p with b. All frames end with the datagram.
 func (fr *Framer) Datagram(p Parser, c *Context, dir flow.Direction, b []byte) (int, Verdict) {
-	fr.dir, fr.input = dir, b
+	fr.dir = dir
+	fr.input = b
 	n, v := fr.read(p, c)
 	fr.streamOffset += int64(len(b))
 	fr.End(dir)
@@ -116,7 +117,8 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 			fr.fill(f, len(fr.input))
 		}
 	}
-	c.Frames, fr.input = nil, nil
+	c.Frames = nil
+	fr.input = nil
 	return n, v
 }
 
@@ -169,7 +171,8 @@ func (fr *Framer) mark(name string, b []byte, from, size int) {
 func (fr *Framer) Open(name string, b []byte, from int) {
 	if w, start := fr.locate(name, b, from); w != nil && w.open[fr.dir] == nil {
 		f := fr.begin(w, start, unbounded)
-		w.open[fr.dir], f.open = f, true
+		w.open[fr.dir] = f
+		f.open = true
 	}
 }
 
@@ -240,6 +243,7 @@ func (fr *Framer) Show(dir flow.Direction, visit func(*Frame)) (lost uint64) {
 		}
 		return f.done
 	})
-	lost, fr.lost = fr.lost, 0
+	lost = fr.lost
+	fr.lost = 0
 	return lost
 }

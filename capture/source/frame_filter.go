@@ -30,7 +30,8 @@ func (ff *frameFilter) matches(f *Frame) (bool, error) {
 			}
 			ff.programs[f.Link] = p
 		}
-		ff.last, ff.program = f.Link, p
+		ff.last = f.Link
+		ff.program = p
 	}
 	return ff.program.Match(f.Data, f.OrigLen), nil
 }

@@ -209,7 +209,8 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		if end <= 0 {
 			return
 		}
-		payload, off = payload[-off:], 0
+		payload = payload[-off:]
+		off = 0
 	}
 	if doubtRank != rankDoubtful {
 		sender.setUrgentPointer(off, p)

@@ -127,7 +127,8 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	// 14 is the largest valid window scale (RFC 7323).
 	s.scaled = t.Options.HasWScale && clientScale <= 14
 	if !t.Options.HasWScale {
-		sender.wscale, receiver.wscale = 0, 0
+		sender.wscale = 0
+		receiver.wscale = 0
 	}
 	s.timestamps = sender.hasTS && receiver.hasTS
 	receiver.acked = max(receiver.acked, receiver.offset(t.Ack))
@@ -181,7 +182,8 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		s.Async = true
 		s.guessed = true
 		s.seenDir = dir
-		s.scaled, sender.wscale = true, 14
+		s.scaled = true
+		sender.wscale = 14
 		return a.handleData(s, p, dir)
 	}
 	off := sender.offset(t.Seq)
@@ -195,12 +197,16 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		Note(p, EventAsyncWrongSeq)
 		return false
 	}
-	s.State, s.Async = StateEstablished, true
+	s.State = StateEstablished
+	s.Async = true
 	receiver.adopt(t.Ack - 1)
 	s.scaled = sender.wscale > 0
 	if !a.cfg.AsyncOneway {
-		s.guessed, s.seenDir = true, dir
-		s.scaled, receiver.wscale = true, 14 // the server's scale is unknown; assume the largest in case it appears
+		s.guessed = true
+		s.seenDir = dir
+		// the server's scale is unknown; assume the largest in case it appears
+		s.scaled = true
+		receiver.wscale = 14
 	}
 	return a.handleData(s, p, dir)
 }

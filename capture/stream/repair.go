@@ -63,7 +63,8 @@ func (s *Session) negotiateOptions(scaled bool) {
 	client := &s.side[packet.ToServer]
 	server := &s.side[packet.ToClient]
 	if !scaled {
-		client.wscale, server.wscale = 0, 0
+		client.wscale = 0
+		server.wscale = 0
 	}
 	s.scaled = scaled
 	s.timestamps = client.hasTS && server.hasTS

@@ -124,7 +124,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 			s.synAckFirst = true
 			s.scaleOffered = t.Options.HasWScale
 		}
-		s.State, s.Midstream = StateSynRecv, true
+		s.State = StateSynRecv
+		s.Midstream = true
 		a.stats.Midstream++
 		s.timestamps = t.Options.HasTimestamp
 		s.signed = t.Options.Signed
@@ -146,7 +147,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	s.scaled = true
 	s.timestamps = t.Options.HasTimestamp
 	s.signed = t.Options.Signed
-	sender.wscale, receiver.wscale = 14, 14
+	sender.wscale = 14
+	receiver.wscale = 14
 	return a.handleData(s, p, dir)
 }
 
@@ -155,14 +157,18 @@ func (s *side) start(o Opening) {
 	s.known = true
 	s.ttl = max(s.ttl, o.ttl)
 	s.alwaysLooksLost = o.lost
-	s.next, s.acked = 0, 0
+	s.next = 0
+	s.acked = 0
 	s.wscale = o.wscale
 	s.hasTS = o.hasTS
 	s.ts = o.ts
 }
 
 // adopt sets the initial sequence number of a side that was picked up in mid-stream.
-func (s *side) adopt(isn uint32) { s.isn, s.known = isn, true }
+func (s *side) adopt(isn uint32) {
+	s.isn = isn
+	s.known = true
+}
 
 // setWindow records how far the other side allows s to send.
 func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
@@ -200,7 +206,8 @@ func (a *Assembler) dropSynPayload(s *Session) {
 	w.head = 0
 	w.base = 0
 	w.suspect = w.suspect[:0]
-	client.next, s.synData = 0, 0
+	client.next = 0
+	s.synData = 0
 }
 
 // isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293
@@ -237,7 +244,8 @@ func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) boo
 	}
 	s.stateBeforeReset = s.State
 	s.resetBy = dir
-	s.State, s.Reset = StateClosed, true
+	s.State = StateClosed
+	s.Reset = true
 	return true
 }
 
@@ -255,7 +263,8 @@ func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction
 		alive = ok && dir == s.resetBy
 	}
 	if !alive {
-		s.State, s.Reset = StateClosed, true
+		s.State = StateClosed
+		s.Reset = true
 		return ok
 	}
 	Note(p, EventRSTInject)

@@ -27,7 +27,8 @@ func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 	if s.hasUrgent && s.urgentOffset <= s.acked {
 		s.removeUrgentByte(s.win.end())
 	}
-	s.hasUrgent, s.urgentOffset = true, at
+	s.hasUrgent = true
+	s.urgentOffset = at
 }
 
 // removeUrgentByte removes the pending urgent byte from the stream if its stream offset is less than to.
@@ -58,7 +59,8 @@ func (a *Assembler) stripUrgentBytes(sender *side, off int64, b []byte) []byte {
 			break
 		}
 		a.scratch = append(a.scratch, b[:at-off]...)
-		b, off = b[at-off+1:], at+1
+		b = b[at-off+1:]
+		off = at + 1
 	}
 	a.scratch = append(a.scratch, b...)
 	return a.scratch

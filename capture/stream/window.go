@@ -62,12 +62,14 @@ func (w *window) slice(from, to int64) []byte {
 func (w *window) release(p *pool) {
 	w.base = w.end()
 	p.put(w.data)
-	w.data, w.head = nil, 0
+	w.data = nil
+	w.head = 0
 	for i := range w.early {
 		p.put(w.early[i].buf)
 		w.early[i] = segment{}
 	}
-	w.early, w.earlyBytes = w.early[:0], 0
+	w.early = w.early[:0]
+	w.earlyBytes = 0
 	w.suspect = w.suspect[:0]
 	if cap(w.suspect) > maxRetainedSpans {
 		w.suspect = nil
@@ -94,7 +96,8 @@ func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool
 		if cut >= int64(len(p)) {
 			return nothingNew, false
 		}
-		p, off = p[cut:], w.base
+		p = p[cut:]
+		off = w.base
 	}
 	end := w.end()
 	if off > end {
@@ -109,7 +112,8 @@ func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool
 		if n == int64(len(p)) {
 			return nothingNew, differs
 		}
-		p, off = p[n:], end
+		p = p[n:]
+		off = end
 	}
 	if !w.reserve(len(p), c, b) {
 		return noMemory, differs
@@ -219,7 +223,8 @@ func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 					w.overwriteSuspect(s.off, s.rank, s.data[:m])
 				}
 			}
-			s.data, s.off = s.data[m:], s.off+m
+			s.data = s.data[m:]
+			s.off = s.off + m
 		}
 		if len(s.data) > 0 {
 			if !w.reserve(len(s.data), c, p) {
@@ -353,7 +358,8 @@ func (w *window) reserve(n int, c *Config, p *pool) bool {
 	}
 	grown = append(grown, w.data[w.head:]...)
 	p.put(w.data)
-	w.data, w.head = grown, 0
+	w.data = grown
+	w.head = 0
 	return true
 }
 
@@ -375,12 +381,14 @@ func (w *window) trim(c *Config, p *pool) {
 	live := len(w.data) - w.head
 	if live == 0 {
 		p.put(w.data)
-		w.data, w.head = nil, 0
+		w.data = nil
+		w.head = 0
 	} else if cap(w.data) >= 8*live && cap(w.data) > 4096 {
 		if small := p.get(live); small != nil {
 			small = append(small, w.data[w.head:]...)
 			p.put(w.data)
-			w.data, w.head = small, 0
+			w.data = small
+			w.head = 0
 		}
 	}
 }
@@ -400,7 +408,8 @@ func (w *window) dropDeliveredSpans() {
 func (w *window) skip(n int64, c *Config, p *pool) {
 	w.base = w.end() + n
 	p.put(w.data)
-	w.data, w.head = nil, 0
+	w.data = nil
+	w.head = 0
 	w.suspect = w.suspect[:0]
 	w.app = w.base
 	w.raw = w.base

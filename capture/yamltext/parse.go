@@ -101,7 +101,8 @@ func checkLimits(tokens token.Tokens) *Error {
 			}
 			continue
 		case token.DocumentHeaderType, token.DocumentEndType:
-			open, brackets = open[:1], 0
+			open = open[:1]
+			brackets = 0
 			continue
 		default:
 			continue

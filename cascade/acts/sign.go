@@ -82,7 +82,8 @@ func (s *session) verify(
 		// items has one result for each act without this site's mark, in the order of list.
 		var it attest.Item
 		if !s.hasOwnMark(a) {
-			it, items = items[0], items[1:]
+			it = items[0]
+			items = items[1:]
 		}
 		if it.Refused {
 			s.endings.Refuse()

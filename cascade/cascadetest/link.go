@@ -136,7 +136,8 @@ func (l *Link) SetServe(serve Serve) {
 func (l *Link) Bound(up, down int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.up, l.down = up, down
+	l.up = up
+	l.down = down
 }
 
 // Carried returns the number of bytes sent up and down so far.

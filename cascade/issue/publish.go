@@ -168,7 +168,8 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 		return fmt.Errorf("generating the body id: %w", err)
 	}
 	header := proto.CloneOf(doc)
-	header.Body, header.Detached = nil, false
+	header.Body = nil
+	header.Detached = false
 	var sealed [][]byte
 	for i := uint32(0); int(i)*wire.DocumentChunkBytes < len(body); i++ {
 		piece := body[int(i)*wire.DocumentChunkBytes:]

@@ -171,7 +171,8 @@ func (ss *serverSession) send(ctx context.Context) error {
 	for {
 		// a changed topology may make other documents concern the child
 		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc {
-			ss.seenRevision, ss.topologyDoc = 0, latest
+			ss.seenRevision = 0
+			ss.topologyDoc = latest
 		}
 		list, err := ss.index.current(ss.cfg.Ledger)
 		if err != nil {
@@ -252,7 +253,8 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 		}
 	}
 	if len(body) <= wire.DocumentChunkBytes {
-		h.Body, body = body, nil
+		h.Body = body
+		body = nil
 	}
 	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: h}}); err != nil {
 		return err

@@ -70,7 +70,8 @@ func (d *DocumentInfo) standingAt(at Place) Standing {
 		}
 		state, reason := d.evaluateVersion(v.GetHeader(), terms, at)
 		if i == 0 {
-			s.State, s.Reason = state, reason
+			s.State = state
+			s.Reason = reason
 		}
 		if state == wire.StateEnded {
 			break

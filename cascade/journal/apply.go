@@ -297,7 +297,8 @@ func (s store) appendToStream(stream *LaneState, e *Entry, seen Hash, at int64) 
 	if err := s.addEntry(e, at); err != nil {
 		return false, err
 	}
-	stream.Ends, stream.At = ends, at
+	stream.Ends = ends
+	stream.At = at
 	stream.Bytes += uint64(len(e.sealed) + len(e.plain))
 	if e.Gap != nil {
 		stream.Shed += uint64(e.Records)

@@ -158,7 +158,8 @@ func (s *scratch) outline(records []Record) Outline {
 		o.Low, o.High = min(o.Low, r.ID.Counter()), max(o.High, r.ID.Counter())
 	}
 	if o.Process == (Process{}) {
-		o.Low, o.High = 0, 0
+		o.Low = 0
+		o.High = 0
 	}
 	o.Root = s.root(records)
 	return o

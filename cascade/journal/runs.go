@@ -155,7 +155,8 @@ func (s store) addEntry(e *Entry, at int64) error {
 	if err != nil {
 		return err
 	}
-	e.Position, e.Received = class.Next, at
+	e.Position = class.Next
+	e.Received = at
 	row := e.appendRow(make([]byte, 0, 200+len(e.sealed)))
 	run, err := s.run(e.Class, class.Run)
 	if err != nil {
@@ -172,7 +173,8 @@ func (s store) addEntry(e *Entry, at int64) error {
 		if err := s.putRun(run); err != nil {
 			return err
 		}
-		class.Run, run = class.Run+1, nil
+		class.Run = class.Run + 1
+		run = nil
 	}
 	if run == nil {
 		run = &Run{Class: e.Class, Number: class.Run, First: e.Position, Opened: at}
@@ -251,6 +253,7 @@ func (s store) dropData(run *Run) error {
 			return fmt.Errorf("dropping run %d of %s: %w", run.Number, run.Class.Word(), err)
 		}
 	}
-	run.Dropped, run.Bytes = true, 0
+	run.Dropped = true
+	run.Bytes = 0
 	return nil
 }

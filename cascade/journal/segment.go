@@ -238,7 +238,8 @@ func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 		if err := s.addEntry(e, at); err != nil {
 			return err
 		}
-		first, before = first+n, g.After
+		first = first + n
+		before = g.After
 	}
 	return nil
 }

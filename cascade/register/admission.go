@@ -149,7 +149,8 @@ func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) er
 	}
 	switch m.State {
 	case wire.EnrolApproved:
-		r.Code, r.Chain = wire.CodeOK, m.Chain
+		r.Code = wire.CodeOK
+		r.Chain = m.Chain
 		if m.Purpose == wire.PurposeNode {
 			var err error
 			r.Secrets, err = s.cfg.Secrets.Secrets(key)

@@ -37,7 +37,8 @@ func DecodeHealth(b []byte) *wire.SiteHealth {
 func briefHealth(b []byte) []byte {
 	h := DecodeHealth(b)
 	for _, p := range h.GetProblems() {
-		p.Node, p.Detail = "", ""
+		p.Node = ""
+		p.Detail = ""
 	}
 	return EncodeHealth(h)
 }

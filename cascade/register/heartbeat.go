@@ -102,7 +102,8 @@ func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 		}
 		s = fitSummary(s)
 		if lastSent == nil || !proto.Equal(s, lastSent) {
-			beat.Summary, lastSent = s, s
+			beat.Summary = s
+			lastSent = s
 		}
 		sent := time.Now()
 		beat.SentAt = sent.UnixNano()

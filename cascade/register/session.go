@@ -152,7 +152,8 @@ func (se *session) commitSummary(ctx context.Context) error {
 	if _, err := se.propose(ctx, KindSummary, se.pending); err != nil {
 		return err
 	}
-	se.committed, se.pending = se.pending, nil
+	se.committed = se.pending
+	se.pending = nil
 	return nil
 }
 

@@ -64,7 +64,8 @@ func (s *Server) Shared() (*Shared, error) {
 	// wrappedFor maps a node's name to the fingerprint of the key that its secrets were encrypted to.
 	wrappedFor := map[string]string{}
 	for _, w := range k.GetWrapped() {
-		out.Wrapped[w.Node], wrappedFor[w.Node] = w.Secrets, string(w.Key)
+		out.Wrapped[w.Node] = w.Secrets
+		wrappedFor[w.Node] = string(w.Key)
 	}
 	for _, m := range nodes {
 		switch decided := time.Unix(0, m.DecidedAt); m.State {

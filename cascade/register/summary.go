@@ -31,7 +31,8 @@ func (b *branch) updateSize() {
 func strip(s *wire.SiteState, level int) {
 	s.Counts, s.Health = nil, briefHealth(s.Health)
 	if level > 1 {
-		s.Nodes, s.Health = nil, nil
+		s.Nodes = nil
+		s.Health = nil
 	}
 }
 

@@ -243,7 +243,8 @@ func (a *ackBatcher) add(stream journal.Lane, delivered journal.Ends, before, re
 		d = &delivery{streams: map[journal.Lane]journal.Ends{}}
 		a.pending[stream.Class] = d
 	}
-	d.before, d.streams[stream] = before, delivered
+	d.before = before
+	d.streams[stream] = delivered
 	a.records += records
 	// Wake run if it should propose early, or if this may be the first pending acknowledgement, which starts its timer.
 	if a.records >= a.cfg.AckRecords || len(d.streams) == 1 {

@@ -27,7 +27,8 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*jo
 		if cur.next != requested {
 			return p // receive moved the cursor in the meantime
 		}
-		cur.next, cur.pending = from, list
+		cur.next = from
+		cur.pending = list
 	}
 	defer func() {
 		for _, stream := range p.held {

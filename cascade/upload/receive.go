@@ -215,7 +215,8 @@ func (s *session) handleHeld(h *wire.UploadHeld) error {
 			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
-	asked, previous := stream.asked, stream.heldByParent
+	asked := stream.asked
+	previous := stream.heldByParent
 	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(h.GetEnds().GetStrands()))
 	if err := s.resyncStream(stream, endsFromWire(h.GetEnds().GetStrands())); err != nil {
 		return err

@@ -377,7 +377,8 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
 	unsaved := s.unsaved
 	suspects := s.suspectedForks
-	s.unsaved, s.suspectedForks = nil, nil
+	s.unsaved = nil
+	s.suspectedForks = nil
 	s.mu.Unlock()
 	if len(unsaved) > 0 {
 		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{

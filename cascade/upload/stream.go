@@ -126,6 +126,7 @@ type cursor struct {
 // rewind moves the cursor back to position, if it has passed it.
 func (c *cursor) rewind(position uint64) {
 	if position < c.next {
-		c.next, c.pending = position, nil
+		c.next = position
+		c.pending = nil
 	}
 }

@@ -111,7 +111,8 @@ func highestRate(
 		case captured < 1 && rate == 0:
 			rate = max(got.packets*captured/rateStep, rateMin)
 		case captured < 1:
-			lost, rate = true, got.packets/rateStep
+			lost = true
+			rate = got.packets / rateStep
 			if rate < rateMin {
 				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
 			}

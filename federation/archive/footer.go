@@ -247,7 +247,8 @@ func decodeFooter(b []byte) (*Footer, error) {
 	next, offset := f.Run.First, int64(0)
 	for i := range f.Blocks {
 		block := &f.Blocks[i]
-		block.offset, block.First = offset, next
+		block.offset = offset
+		block.First = next
 		block.length, block.Digest, block.Records = c.u32(), Digest(c.hash()), c.u32()
 		block.Ingest, block.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
 		block.Level, block.ids = c.u8(), c.idRanges()

@@ -74,7 +74,8 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 			if err := s.logs.GetLog(last, &l); err != nil {
 				return fmt.Errorf("reading log entry %d: %w", last, err)
 			}
-			h.Index, h.Term = l.Index, l.Term
+			h.Index = l.Index
+			h.Term = l.Term
 		}
 		h.CurrentTerm, err = s.logs.GetUint64([]byte(keyTerm))
 		if err != nil {

@@ -367,7 +367,8 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 		}
 		c.mu.Lock()
 		alreadyRetired := c.peerRetired
-		c.peerRetired, c.peerOpened = true, n
+		c.peerRetired = true
+		c.peerOpened = n
 		c.mu.Unlock()
 		if alreadyRetired {
 			return errors.New("second retire")

@@ -314,6 +314,7 @@ func (c *conn) sendHello(ctx context.Context, h hello) error {
 	if _, err := c.control.Write(append(appendHello(nil, h), c.pendingControl...)); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	c.helloSent, c.pendingControl = true, nil
+	c.helloSent = true
+	c.pendingControl = nil
 	return nil
 }

@@ -189,7 +189,8 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 		// There is no usable connection yet. Use c, unless our own dial is in progress and wins.
 		call := r.findDialLocked(c.key)
 		if call != nil && r.ourDialWins(c) {
-			p.spare, wait = c, true
+			p.spare = c
+			wait = true
 			break
 		}
 		p.setPrimary(c)
@@ -201,7 +202,8 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 		actions = append(actions, old.supersede)
 	// Both sides dialled at about the same time, and our connection wins.
 	case old.dialed && r.ourDialWins(c) && time.Since(old.createdAt) < simultaneousDialWindow && !old.isSuspect():
-		p.spare, wait = c, true
+		p.spare = c
+		wait = true
 	// The peer dialled twice, and c is the earlier dial.
 	case !old.dialed && old.serial > c.serial:
 		actions = append(actions, c.retire)

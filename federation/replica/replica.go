@@ -267,7 +267,8 @@ func (r *Replica) Failures() uint64 {
 func (r *Replica) Close() error {
 	r.mu.Lock()
 	c := r.cluster
-	r.closed, r.cluster = true, nil
+	r.closed = true
+	r.cluster = nil
 	r.notifyChanged()
 	r.mu.Unlock()
 	if c == nil {

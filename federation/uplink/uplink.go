@@ -264,7 +264,8 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.conn, u.target = conn, target
+	u.conn = conn
+	u.target = target
 	u.avoid = ""
 	u.state = Status{
 		Connected: true, Addr: target.Addr, Site: target.Site, Node: target.Node, Since: time.Now(),

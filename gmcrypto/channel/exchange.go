@@ -123,5 +123,6 @@ func (e *exchange) destroy() {
 	clear(e.key[:])
 	clear(e.confirmA[:])
 	clear(e.confirmB[:])
-	e.static, e.ephemeral = nil, nil
+	e.static = nil
+	e.ephemeral = nil
 }

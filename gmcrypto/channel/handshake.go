@@ -91,7 +91,8 @@ type handshake struct {
 func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
 	name, steps := "server", h.runServer
 	if h.client {
-		name, steps = "client", h.runClient
+		name = "client"
+		steps = h.runClient
 	}
 	if err := h.cfg.check(); err != nil {
 		return nil, fmt.Errorf("channel %s: %w", name, err)

@@ -47,7 +47,8 @@ func newCipherState(secret [32]byte) cipherState {
 // deriveKey derives the key and IV from the secret and resets the counters.
 func (s *cipherState) deriveKey() {
 	s.aead, s.iv = recordKey(s.secret[:], labelRecordKey)
-	s.counter, s.bytes = 0, 0
+	s.counter = 0
+	s.bytes = 0
 }
 
 // recordKey makes an SM4-GCM instance and its IV.

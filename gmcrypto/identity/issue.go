@@ -143,7 +143,8 @@ func newTemplate(
 		SignatureAlgorithm:    smx509.SM2WithSM3,
 	}
 	if sub.role == RoleSite {
-		template.IsCA, template.KeyUsage = true, usageSite
+		template.IsCA = true
+		template.KeyUsage = usageSite
 	}
 	return template, nil
 }

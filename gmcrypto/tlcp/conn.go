@@ -51,7 +51,10 @@ type halfConn struct {
 	err        error  // sticky: once set, all further I/O fails
 }
 
-func (c *halfConn) setProtection(p protection) { c.protection, c.seq = p, 0 }
+func (c *halfConn) setProtection(p protection) {
+	c.protection = p
+	c.seq = 0
+}
 
 // Conn is a connection that has completed its handshake. A read that timed out may be retried; a write may not.
 type Conn struct {
@@ -89,7 +92,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return 0, err
 		}
-		c.in.pending, c.in.err = content, err
+		c.in.pending = content
+		c.in.err = err
 		c.sendFatalAlert(err)
 	}
 	n := copy(p, c.in.pending)

@@ -61,7 +61,8 @@ func (w localizedWriter) Write(b []byte) (int, error) {
 		return w.ResponseWriter.Write(b)
 	}
 	if m, ok := i18n.Match(d.Detail); ok {
-		d.MessageID, d.Params = m.ID, m.Params
+		d.MessageID = m.ID
+		d.Params = m.Params
 	}
 	if w.printer.Language == i18n.Chinese {
 		d.DetailZH = w.printer.Message(d.Detail)

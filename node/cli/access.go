@@ -105,7 +105,8 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			var shown []any
 			for _, rule := range rules.Bounds() {
 				if given[rule.Name] {
-					*rule.Value, changed = *flagValues[rule.Name], true
+					*rule.Value = *flagValues[rule.Name]
+					changed = true
 				}
 				shown = append(shown, ruleName(f, rule.Name),
 					f.Sprintf("%d (%d to %d)", *rule.Value, rule.Min, rule.Max))

@@ -139,7 +139,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	// The last argument of RecoverQuorum says whether to change anything. A dry run provides the details for the
+	// The last argument of RecoverQuorum is false for a dry run. A dry run provides the details for the
 	// confirmation.
 	if *accept && f.WillPrompt() {
 		r, err := node.RecoverQuorum(*cfg, logger, false)

@@ -61,7 +61,8 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 	if !console.Built() {
 		o.Warning = console.NotBuilt
 	}
-	o.JSON, o.Rules = *f.JSON, rules
+	o.JSON = *f.JSON
+	o.Rules = rules
 	if !signal.Ignored(syscall.SIGHUP) { // a closed terminal ends the demo; nohup keeps it
 		var stop context.CancelFunc
 		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)

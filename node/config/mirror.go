@@ -7,14 +7,16 @@ type autoBool struct{ value, auto *bool }
 
 func (a autoBool) set(text string) (problem string) {
 	if text == "auto" {
-		*a.value, *a.auto = true, true
+		*a.value = true
+		*a.auto = true
 		return ""
 	}
 	b, err := strconv.ParseBool(text)
 	if err != nil {
 		return "is not true, false or auto"
 	}
-	*a.value, *a.auto = b, false
+	*a.value = b
+	*a.auto = false
 	return ""
 }
 

@@ -48,7 +48,8 @@ func Select(on func(*builtin.Detection) bool) (set Set) {
 	parts := map[builtin.Part]bool{}
 	for _, d := range Detections() {
 		if on == nil || on(&d) {
-			chosen[d.ID], parts[d.Part] = true, true
+			chosen[d.ID] = true
+			parts[d.Part] = true
 		}
 	}
 	off := func(id string) bool { return !chosen[id] }

@@ -73,7 +73,8 @@ type peak struct{ period, sum, highest int64 }
 
 func (p *peak) add(period, amount int64) {
 	if period != p.period {
-		p.period, p.sum = period, 0
+		p.period = period
+		p.sum = 0
 	}
 	p.sum += amount
 	p.highest = max(p.highest, p.sum)
@@ -244,7 +245,8 @@ func (l *Learner) inferRoles() (list []*role) {
 			if program {
 				r.name = fmt.Sprintf("program-%d", len(list)+1)
 			} else if who.role != "" {
-				r.name, r.fromLog = who.role, true
+				r.name = who.role
+				r.fromLog = true
 			}
 			i = len(list)
 			list = append(list, r)

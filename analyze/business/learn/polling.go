@@ -157,7 +157,8 @@ func (c *client) add(at time.Time, target string) {
 	}
 	c.windows++
 	if period := periodOf(c.times); period > 0 {
-		c.regular, c.period = c.regular+1, period
+		c.regular = c.regular + 1
+		c.period = period
 	}
 	c.times = c.times[:0]
 }

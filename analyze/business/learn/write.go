@@ -96,7 +96,8 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 		for guess, n := range l.guessed {
 			if named[key] == "" && guess[0] == key && key != "date" && key != "time" &&
 				cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
-				heading, bestCount = guess[1], n
+				heading = guess[1]
+				bestCount = n
 			}
 		}
 		if heading != "" {

@@ -66,7 +66,8 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 			sc.summary.recordSkip(sheet, title, SkipTitle)
 		}
 	}
-	l, afterFooter := sc.newLayout(s.headings), false
+	l := sc.newLayout(s.headings)
+	afterFooter := false
 	for r, ok := s.next(); ok; r, ok = s.next() {
 		first := slices.IndexFunc(r.cells, isNonEmpty)
 		switch {

@@ -115,7 +115,8 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 			if end < 0 {
 				end = len(s)
 			}
-			cell, s = s[:end], s[end:]
+			cell = s[:end]
+			s = s[end:]
 		}
 		cells = append(cells, cell)
 		s, ok = strings.CutPrefix(s, c.separator)

@@ -237,7 +237,8 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 func replayRecords(records []record, next func() (record, bool)) func() (record, bool) {
 	return func() (r record, ok bool) {
 		if len(records) > 0 {
-			r, records = records[0], records[1:]
+			r = records[0]
+			records = records[1:]
 			return r, true
 		}
 		if next == nil {

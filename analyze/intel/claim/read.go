@@ -104,7 +104,8 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			}
 			e, _ := pattern.Parse(o.Text("pattern")) // the collection has validated it
 			for _, x := range r.split(e) {
-				one.Kind, one.Value = x.Kind, x.Value
+				one.Kind = x.Kind
+				one.Value = x.Value
 				all = append(all, one)
 			}
 		}

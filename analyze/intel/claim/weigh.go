@@ -91,9 +91,11 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 	s.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
 	switch {
 	case confidence >= High:
-		s.State, s.Grade = Active, "high"
+		s.State = Active
+		s.Grade = "high"
 	case confidence >= Medium:
-		s.State, s.Grade = Active, "medium"
+		s.State = Active
+		s.Grade = "medium"
 	case confidence > 0:
 		s.State = Watched
 	case pBenignFalse < 1:

@@ -164,7 +164,8 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 	case err != nil:
 		return err
 	case isTable:
-		r.Format, r.Table = CSV, file.Summary
+		r.Format = CSV
+		r.Table = file.Summary
 		file.Losses.Unread(file.Root)
 	case len(file.Mapping) == 0 && rows.Headless(file.Text):
 		r.Format = CSV
@@ -188,11 +189,14 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 	var readTree func(*document.Node, *threat.Collection, *document.Losses)
 	switch {
 	case stix.Is(file.Root):
-		r.Format, readTree = STIX, stix.Read
+		r.Format = STIX
+		readTree = stix.Read
 	case misp.Is(file.Root):
-		r.Format, readTree = MISP, misp.Read
+		r.Format = MISP
+		readTree = misp.Read
 	case gbt.Is(file.Root):
-		r.Format, readTree = GBT, gbt.Read
+		r.Format = GBT
+		readTree = gbt.Read
 	case misp.Manifest(file.Root) != nil:
 		r.Format, r.events = MISPFeed, misp.Manifest(file.Root)
 		return nil

@@ -92,7 +92,8 @@ func (r *Reader) omit(what, reason, value string) {
 
 func (r *Reader) addFault(reason, value string) (example string) {
 	if !r.rowSkipped {
-		r.Skipped, r.rowSkipped = r.Skipped+1, true
+		r.Skipped = r.Skipped + 1
+		r.rowSkipped = true
 	}
 	if len(r.Faults) < faultsMax {
 		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), reason})

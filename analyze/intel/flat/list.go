@@ -231,7 +231,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 		l.skip("line", notValid, line)
 		return
 	}
-	l.Rows, l.proseLines = l.Rows-1, l.proseLines+1
+	l.Rows = l.Rows - 1
+	l.proseLines = l.proseLines + 1
 	l.losses.Add("lines without a value", document.NotRead, line)
 }
 

@@ -57,9 +57,11 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 		case plain:
 			r.readWord(t.text)
 		case separator:
-			r.words, r.joined = "", true
+			r.words = ""
+			r.joined = true
 		case column:
-			r.accepting, r.rejected = false, nil
+			r.accepting = false
+			r.rejected = nil
 		case opening:
 			r.bracketDepth++
 		case closing:
@@ -122,14 +124,16 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		r.rejected = &r.bystanders
 	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
 		first && (r.words == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continues:
-		r.accepting, r.rejected = true, nil
+		r.accepting = true
+		r.rejected = nil
 	// A value that continues a rejected list goes to the same list.
 	case r.rejected != nil && continues:
 	case r.bracketDepth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)
 		return
 	default:
-		r.accepting, r.rejected = false, &r.unsure
+		r.accepting = false
+		r.rejected = &r.unsure
 	}
 	if r.accepting {
 		r.values = append(r.values, values...)

@@ -127,7 +127,8 @@ func broadObservation(observation pattern.Observation) bool {
 	} {
 		matches := 0
 		for range patternProbes {
-			o.has, o.drawn = has, map[int][]string{}
+			o.has = has
+			o.drawn = map[int][]string{}
 			if m.Fits(o) != 0 {
 				matches++
 			}

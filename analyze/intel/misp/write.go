@@ -39,7 +39,8 @@ func Feed(c *threat.Collection) map[string]any {
 		head := maps.Clone(e.Event)
 		delete(head, "Attribute")
 		delete(head, "Object")
-		manifest[id], files[id+".json"] = head, e
+		manifest[id] = head
+		files[id+".json"] = e
 	}
 	return files
 }

@@ -104,7 +104,8 @@ func (t *Trail) evictOne() {
 	for i, s := range slices.Backward(t.seen) {
 		counts[s.fits]++
 		if counts[s.fits] >= maxCount {
-			oldest, maxCount = i, counts[s.fits]
+			oldest = i
+			maxCount = counts[s.fits]
 		}
 	}
 	t.seen = slices.Delete(t.seen, oldest, oldest+1)

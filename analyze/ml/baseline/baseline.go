@@ -40,7 +40,8 @@ type value struct {
 func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (unusual bool) {
 	day := hourOf(at) / 24
 	if day > h.Day {
-		h.Days, h.Day = h.Days+1, day
+		h.Days = h.Days + 1
+		h.Day = day
 	}
 	if i := slices.IndexFunc(h.Values, func(v value) bool { return v.Text == text }); i >= 0 {
 		v := &h.Values[i]

@@ -224,9 +224,11 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 		switch step := h.Rule; {
 		case step >= w.need:
 		case step == 0:
-			begins[0], events[0] = i+1, h.Event
+			begins[0] = i + 1
+			events[0] = h.Event
 		case begins[step-1] > 0 && events[step-1] != h.Event:
-			begins[step], events[step] = begins[step-1], h.Event
+			begins[step] = begins[step-1]
+			events[step] = h.Event
 		}
 		if b := begins[w.need-1]; b > 0 && h.Rule == w.need-1 && h.Time-g.hits[b-1].Time <= w.span {
 			return b - 1, i, true

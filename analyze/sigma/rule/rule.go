@@ -114,7 +114,8 @@ func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 			refused = append(refused, fileError(file, err))
 			continue
 		}
-		one.File, one.Line = file, doc.line
+		one.File = file
+		one.Line = doc.line
 		rules = append(rules, one)
 	}
 	return rules, refused

@@ -46,7 +46,8 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		}
 		t := Test{Field: m.field, Kind: Number, Order: m.order, Value: n}
 		if m.groups&groupTimePart != 0 {
-			t.Kind, t.Part = TimePart, m.part
+			t.Kind = TimePart
+			t.Part = m.part
 		}
 		return []*Expr{testExpr(t)}, nil
 	}

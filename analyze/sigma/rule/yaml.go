@@ -146,7 +146,8 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	case *ast.TagNode:
 		sub, err := t.node(v.Value, depth+1)
 		if err == nil && v.Start.Value == "!!str" {
-			sub.kind, sub.decimal = kindText, ""
+			sub.kind = kindText
+			sub.decimal = ""
 		}
 		return sub, err
 	default:
@@ -187,23 +188,28 @@ func (n *node) scalar(from ast.Node) error {
 	switch v := from.(type) {
 	case *ast.NullNode:
 	case *ast.StringNode:
-		n.kind, n.text = kindText, v.Value
+		n.kind = kindText
+		n.text = v.Value
 	case *ast.LiteralNode:
-		n.kind, n.text = kindText, v.Value.Value
+		n.kind = kindText
+		n.text = v.Value.Value
 	case *ast.BoolNode:
 		n.kind, n.text = kindBool, fmt.Sprint(v.Value)
 	case *ast.IntegerNode:
-		n.kind, n.text = kindNumber, written
+		n.kind = kindNumber
+		n.text = written
 		if digits := fmt.Sprint(v.Value); digits != written {
 			n.decimal = digits
 		}
 	case *ast.FloatNode:
-		n.kind, n.text = kindNumber, written
+		n.kind = kindNumber
+		n.text = written
 		if digits := fmt.Sprint(v.Value); digits != written {
 			n.decimal = digits
 		}
 	case *ast.InfinityNode, *ast.NanNode:
-		n.kind, n.text = kindText, written
+		n.kind = kindText
+		n.text = written
 	case *ast.MergeKeyNode:
 		return n.errorf("merge keys (<<) are not of Sigma: write the values out")
 	default:

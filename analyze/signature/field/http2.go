@@ -50,7 +50,8 @@ func http2() Protocol {
 	p.Events = http2proto.Anomalies
 	p.EventPrefix = ""
 	p.Frames = http2proto.FrameNames
-	p.Stages, p.Silent = Stages{}, nil
+	p.Stages = Stages{}
+	p.Silent = nil
 	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1
 		return b.Names[0] == "http.start" || b.Names[0] == "http.response_header"
 	})

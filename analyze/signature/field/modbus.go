@@ -91,7 +91,8 @@ func (r *modbusRule) parsePart(word, text string) error {
 			return fmt.Errorf(
 				"function %q is neither a number nor assigned, unassigned, public, user, reserved or all", text)
 		}
-		r.category, r.categoryNegated = c, negated
+		r.category = c
+		r.categoryNegated = negated
 		return nil
 	case "access":
 		return r.parseAccess(text)

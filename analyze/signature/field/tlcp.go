@@ -11,7 +11,8 @@ import (
 func tlcp() Protocol {
 	p := tls()
 	// With an empty prefix, events are named after the protocol.
-	p.App, p.EventPrefix = flow.AppTLCP, ""
+	p.App = flow.AppTLCP
+	p.EventPrefix = ""
 	encCertBuffer := func(name string, get func(c *tlsproto.Certificate) string) Buffer {
 		return Buffer{
 			Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone),

@@ -76,7 +76,8 @@ type failureMemo struct {
 
 // begin prepares for a program, and returns the values that end needs to resume the enclosing one.
 func (m *failureMemo) begin(steps int) (run, base int) {
-	run, base = m.run, m.base
+	run = m.run
+	base = m.base
 	m.runs++
 	if m.runs == runsMax {
 		m.runs = 1
@@ -92,7 +93,8 @@ func (m *failureMemo) begin(steps int) (run, base int) {
 
 func (m *failureMemo) end(run, base int) {
 	m.failsFrom = m.failsFrom[:m.base]
-	m.run, m.base = run, base
+	m.run = run
+	m.base = base
 }
 
 // keyAndSlot returns the key of a failed attempt and its slot in table. The key packs the run (22 bits), the keyword's

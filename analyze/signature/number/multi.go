@@ -157,7 +157,8 @@ func (m *Multi) bounds(total int) (from, to int) {
 	if !m.sliced {
 		return 0, total
 	}
-	from, to = m.low, m.high
+	from = m.low
+	to = m.high
 	if from < 0 {
 		from += total
 	}

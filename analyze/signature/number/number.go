@@ -105,7 +105,8 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 	}
 	c.mode = masked
 	if rest, negated := strings.CutSuffix(mask, "!"); negated {
-		c.mode, mask = notMasked, rest
+		c.mode = notMasked
+		mask = rest
 	}
 	c.hi, err = parseNumber(mask, limit)
 	if err != nil {

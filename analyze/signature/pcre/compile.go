@@ -77,7 +77,8 @@ func (c *compiler) add(cmd command) int32 {
 
 // addLinear adds a command with a single successor.
 func (c *compiler) addLinear(cmd command, next int32) int32 {
-	cmd.x, cmd.y = next, noPos
+	cmd.x = next
+	cmd.y = noPos
 	return c.add(cmd)
 }
 

@@ -28,13 +28,15 @@ func (c *compiler) link() {
 		for i := range c.list {
 			cmd := &c.list[i]
 			if now := c.firstSetOf(firstSets, cmd); now != firstSets[i] {
-				firstSets[i], changed = now, true
+				firstSets[i] = now
+				changed = true
 			}
 			subSearchContextual := (cmd.do == doAtomic || cmd.do == doLookAhead) && c.list[cmd.n].contextual
 			if !cmd.contextual &&
 				(subSearchContextual || cmd.x != noPos && c.list[cmd.x].contextual ||
 					cmd.y != noPos && c.list[cmd.y].contextual) {
-				cmd.contextual, changed = true, true
+				cmd.contextual = true
+				changed = true
 			}
 		}
 	}
@@ -62,7 +64,8 @@ func (c *compiler) link() {
 func (c *compiler) addEdge(to int32) {
 	if to != noPos {
 		cmd := &c.list[to]
-		cmd.join, cmd.reached = cmd.reached, true
+		cmd.join = cmd.reached
+		cmd.reached = true
 	}
 }
 

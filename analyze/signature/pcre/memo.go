@@ -17,12 +17,14 @@ func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
 	case state.from != noPos && at >= state.from && at <= state.to:
 	case state.from != noPos && at < state.from: // the run may extend into the cached range
 		if to := s.scan(sp, at, min(state.from, limit)); to < state.from {
-			state.from, state.to = at, to
+			state.from = at
+			state.to = to
 			return to
 		}
 		state.from = at
 	default:
-		state.from, state.to = at, at
+		state.from = at
+		state.to = at
 	}
 	if state.to < limit {
 		state.to = s.scan(sp, state.to, limit)
@@ -53,7 +55,8 @@ func (s *search) scan(sp *span, at, limit int32) int32 {
 
 // span consumes a run of bytes, and pushes a frame to try other lengths.
 func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
-	sp, state := &s.spans[cmd.n], &s.runs[cmd.n]
+	sp := &s.spans[cmd.n]
+	state := &s.runs[cmd.n]
 	size := int32(len(s.data))
 	if sp.min > size-at {
 		return 0, false
@@ -111,14 +114,16 @@ func (s *search) canMemoize(at int32) bool {
 func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	switch {
 	case s.failTo < s.failFrom:
-		s.failFrom, s.failTo = from, to
+		s.failFrom = from
+		s.failTo = to
 	case from <= s.failTo && to >= s.failFrom,
 		from == s.failTo+1 && set.has(data[s.failTo]),
 		to == s.failFrom-1 && set.has(data[to]):
 		s.failFrom = min(s.failFrom, from)
 		s.failTo = max(s.failTo, to)
 	default:
-		s.failFrom, s.failTo = from, to
+		s.failFrom = from
+		s.failTo = to
 	}
 }
 
@@ -129,7 +134,8 @@ func (s *search) canFollow(sp *span, at int32) bool {
 
 // findGreedyEnd finds the last position from high down to low at which the span may end successfully.
 func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok bool) {
-	sp, state := &s.spans[cmd.n], &s.runs[cmd.n]
+	sp := &s.spans[cmd.n]
+	state := &s.runs[cmd.n]
 	known := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, at := 0, high
 	for ; at >= low; at-- {
@@ -155,7 +161,8 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 
 // findLazyEnd finds the first position from low up to high at which the span may end successfully.
 func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bool) {
-	sp, state := &s.spans[cmd.n], &s.runs[cmd.n]
+	sp := &s.spans[cmd.n]
+	state := &s.runs[cmd.n]
 	known := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, at := 0, low
 	for ; ; at++ {

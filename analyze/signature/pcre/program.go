@@ -102,7 +102,8 @@ func (p *program) build(n *node, next uint16) uint16 {
 	case kindEndLF:
 		// Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
 		if next != 0 {
-			p.exact, p.lines = false, true
+			p.exact = false
+			p.lines = true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
 		}
 		var lf byteSet

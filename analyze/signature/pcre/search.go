@@ -131,7 +131,8 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 			}
 		case doSpan:
 			if to, ok := s.span(cmd, pc, at); ok {
-				next, at = cmd.x, to
+				next = cmd.x
+				at = to
 			}
 		case doFork:
 			if cmd.set == nil || int(at) < len(data) && cmd.set.has(data[at]) {

@@ -56,9 +56,11 @@ func MakeKey(gid, sid uint32, index uint8, by By, src, dst netip.Addr, flow uint
 	case ByDestination:
 		k.A = dst
 	case ByBoth: // in either order
-		k.A, k.B = src, dst
+		k.A = src
+		k.B = dst
 		if dst.Less(src) {
-			k.A, k.B = dst, src
+			k.A = dst
+			k.B = src
 		}
 	case ByFlow:
 		k.Flow = flow

@@ -142,15 +142,20 @@ func (p *Part) identify() (read func(*Part) error) {
 	head := p.Data[:min(len(p.Data), 1024)]
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		p.Kind, read = "archive", readZip
+		p.Kind = "archive"
+		read = readZip
 	case bytes.HasPrefix(head, []byte(`{\rt`)): // Word checks only this prefix
-		p.Kind, read = "document", readRTF
+		p.Kind = "document"
+		read = readRTF
 	case bytes.Contains(head, []byte("%PDF-")) && bytes.Contains(p.Data, []byte("endobj")):
-		p.Kind, read = "pdf", readPDF
+		p.Kind = "pdf"
+		read = readPDF
 	case isMail(p.Data):
-		p.Kind, read = "mail", readMail
+		p.Kind = "mail"
+		read = readMail
 	case strings.Contains(p.Type, "text") || strings.Contains(p.Type, "SVG"):
-		p.Kind, read = "text", readText
+		p.Kind = "text"
+		read = readText
 	default:
 		p.Kind, read = "data", func(p *Part) error { p.Text = p.Data; p.carve(p.Data); return nil }
 	}
@@ -220,7 +225,8 @@ func (p *Part) addChild(inner Part) {
 		return
 	}
 	p.job.partsLeft--
-	inner.Depth, inner.job = p.Depth+1, p.job
+	inner.Depth = p.Depth + 1
+	inner.job = p.job
 	inner.open()
 	p.addFactIf("carries-program",
 		inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||

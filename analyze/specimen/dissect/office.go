@@ -22,7 +22,9 @@ func readOLE(p *Part) error {
 	}
 	// This class ID of the root entry marks a Windows Installer (MSI) package.
 	if len(f.Directory) > 0 && bytes.HasPrefix(f.Directory[0].Header.ClsId[:], []byte{0x84, 0x10, 0x0c, 0}) {
-		p.Kind, p.Unread = "archive", NoReader // an installer is meant to carry programs, most of them in cabinet files
+		// an installer is meant to carry programs, most of them in cabinet files
+		p.Kind = "archive"
+		p.Unread = NoReader
 	}
 	var macros []byte
 	for _, d := range f.Directory {

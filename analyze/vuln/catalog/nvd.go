@@ -221,7 +221,8 @@ func (s *nvdStream) list() error {
 		if err != nil && !malformed {
 			return err
 		}
-		s.records, s.sinceRecord = s.records+1, 0
+		s.records = s.records + 1
+		s.sinceRecord = 0
 		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
 		case malformed:
 			s.losses.Add("record", "is not in the form of JSON 2.0",

@@ -231,7 +231,8 @@ func (r *reader) targets(h vuln.Host) []target {
 	all := parseTargets(h.Name)
 	switch {
 	case h.Address == "" && len(all) == 1:
-		all[0].MAC, all[0].OS = h.MAC, h.OS
+		all[0].MAC = h.MAC
+		all[0].OS = h.OS
 	// The name field lists all the hosts.
 	case h.Address == "":
 	// The name field holds addresses that cannot be parsed, so the result is nil.

@@ -64,7 +64,8 @@ func nmapText(r *reader, text string) {
 		} else if line == "Host script results:" {
 			at = vuln.Finding{Host: at.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
-			at, sawScanWideScripts = vuln.Finding{}, true
+			at = vuln.Finding{}
+			sawScanWideScripts = true
 		} else if strings.HasPrefix(line, "Skipping host ") {
 			r.failed(line)
 		} else if nmapProse.MatchString(line) {

@@ -137,7 +137,8 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 		name := s[i:end]
 		// In "file=..", a new path starts after the equals sign.
 		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
-			name, depth = name[equals+1:], 0
+			name = name[equals+1:]
+			depth = 0
 		}
 		bare, _, hasParameter := strings.Cut(name, ";")
 		switch dots := strings.Trim(bare, ".\x00") == ""; {

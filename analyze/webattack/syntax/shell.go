@@ -274,7 +274,8 @@ scan:
 			call.disguised = call.disguised ||
 				n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
 		case b == '$' && isPositionalParameter(s, i):
-			i, call.disguised = i+1, true
+			i = i + 1
+			call.disguised = true
 		// Skip a short expansion inside the name, such as ${x} or $().
 		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
 			strings.ContainsAny(window(s, i, 8), "})"):
@@ -289,7 +290,8 @@ scan:
 			n++
 		}
 	}
-	call.name, call.rest = s[begin:i], s[i:]
+	call.name = s[begin:i]
+	call.rest = s[i:]
 	base := name[:n]
 	// Strip the directory. It must end in "bin", contain "system32", or use wildcards as in /???/c?t /etc/passwd.
 	if path := unsafeString(base); n > 0 && name[0] == '/' {
@@ -301,9 +303,11 @@ scan:
 		} else if !strings.HasSuffix(path[:cut], "bin") {
 			return shellCall{}
 		}
-		base, call.disguised = base[cut+1:], true
+		base = base[cut+1:]
+		call.disguised = true
 	} else if cut := strings.Index(path, "system32"); cut >= 0 {
-		base, call.disguised = base[cut+8:], true
+		base = base[cut+8:]
+		call.disguised = true
 	}
 	call.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]
 	if call.traits != 0 {

@@ -170,7 +170,8 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.
 	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
-		h.Form, h.Doubtful = formLoneQuote, true
+		h.Form = formLoneQuote
+		h.Doubtful = true
 	}
 	return h
 }

@@ -34,7 +34,8 @@ func (l *sqlLexer) skipSpace() {
 		case isBlank(c) || c == 0xa0 || c == 0xc2 && byteAt(rest, 1) == 0xa0:
 			l.pos++
 		case c == '/' && strings.HasPrefix(rest, "/*!"):
-			l.pos, l.versioned = l.pos+3, true
+			l.pos = l.pos + 3
+			l.versioned = true
 			if end := skipWhile(s, l.pos, isDigit); end-l.pos >= 5 {
 				l.pos = end
 			}
@@ -74,7 +75,8 @@ func (l *sqlLexer) next() {
 	l.skipSpace()
 	s, i := l.s, l.pos
 	if i >= len(s) {
-		l.kind, l.text = tokenEnd, ""
+		l.kind = tokenEnd
+		l.text = ""
 		return
 	}
 	end := i + 1
@@ -85,7 +87,8 @@ func (l *sqlLexer) next() {
 		l.kind, end = tokenNumber, numberEnd(s, i)
 	// \N is MySQL's NULL.
 	case c == '\\' && byteAt(s, end) == 'n':
-		l.kind, end = tokenNumber, end+1
+		l.kind = tokenNumber
+		end = end + 1
 	// $$…$$ is a PostgreSQL string.
 	case c == '$' && byteAt(s, end) == '$':
 		l.kind = tokenString
@@ -98,7 +101,8 @@ func (l *sqlLexer) next() {
 	case c == '`' || c == '[':
 		l.kind = tokenBad
 		if n := strings.IndexAny(window(s, end, 64), "`]"); n >= 0 {
-			l.kind, end = tokenQuotedName, end+n+1
+			l.kind = tokenQuotedName
+			end = end + n + 1
 		}
 	case c == '@':
 		l.kind, end = tokenVariable, skipWhile(s, end, func(c byte) bool {
@@ -119,7 +123,8 @@ func (l *sqlLexer) next() {
 	default:
 		l.kind = tokenBad
 	}
-	l.text, l.pos = s[i:end], end
+	l.text = s[i:end]
+	l.pos = end
 }
 
 func (l *sqlLexer) stringEnd(i int) int {

@@ -103,7 +103,8 @@ func (r *Reader) Next() ([]byte, error) {
 		r.splitter.Max = r.Max
 		ended := errors.Is(r.readErr, io.EOF)
 		n, record, cut := r.splitter.Split(r.buf[r.offset:], ended)
-		r.offset, r.truncated = r.offset+n, cut
+		r.offset = r.offset + n
+		r.truncated = cut
 		switch {
 		case len(record) > 0:
 			return record, nil

@@ -26,7 +26,8 @@ func (w *wordReader) next() uint32 {
 
 func (w *wordReader) readBytes(n uint32) []byte {
 	if uint64(n) > uint64(len(w.b)) {
-		w.b, w.truncated = nil, true
+		w.b = nil
+		w.truncated = true
 		return nil
 	}
 	b := w.b[:n]

@@ -72,7 +72,8 @@ func (re *request) openBody() error {
 		if err != nil {
 			return fmt.Errorf("%w: zstd: %w", errMalformed, err)
 		}
-		b.src, b.closeSrc = r, r.Close
+		b.src = r
+		b.closeSrc = r.Close
 	case "snappy": // block format, as Prometheus and Loki send it
 		text, err := b.readSnappy(raw)
 		if err != nil {

@@ -81,7 +81,8 @@ func stripReservedFields(e *event.Event, kind string) {
 		e.Str(event.EventSeverityName, strconv.Itoa(int(e.Severity)))
 		e.Severity = event.SeverityNone
 	}
-	e.Sequence, e.Ingest = 0, 0
+	e.Sequence = 0
+	e.Ingest = 0
 }
 
 // setLineAndTime turns a sender's document into a log event by choosing the members that hold the log line and the

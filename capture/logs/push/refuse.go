@@ -37,7 +37,8 @@ func refuse(w http.ResponseWriter, r *http.Request, from *logs.Sender, err error
 		code = http.StatusUnauthorized
 		kind = KindToken
 	case errors.Is(err, errPath):
-		code, kind = http.StatusNotFound, KindPath
+		code = http.StatusNotFound
+		kind = KindPath
 	case errors.Is(err, logs.ErrFull):
 		code = http.StatusTooManyRequests
 	case errors.Is(err, errTooLarge):

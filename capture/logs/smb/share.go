@@ -52,7 +52,8 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 	}
 	login := &smb2.NTLMInitiator{User: c.User, Password: password}
 	if domain, user, ok := strings.Cut(c.User, `\`); ok {
-		login.Domain, login.User = domain, user
+		login.Domain = domain
+		login.User = user
 	}
 	dialer := smb2.Dialer{Initiator: login, Negotiator: smb2.Negotiator{RequireMessageSigning: true}}
 	// the library also reads between polls

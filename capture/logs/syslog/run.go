@@ -66,7 +66,8 @@ func serveRELP(ctx context.Context, in logs.Intake, conn net.Conn, from *logs.Se
 			return err // without an acknowledgement, the sender resends the messages
 		}
 		_, err := conn.Write(acks)
-		acks, pending = acks[:0], 0
+		acks = acks[:0]
+		pending = 0
 		return err
 	}
 	for {

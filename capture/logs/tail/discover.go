@@ -83,7 +83,8 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 	if parts == nil {
 		return false
 	}
-	s.parts, s.packed = parts, true
+	s.parts = parts
+	s.packed = true
 	f.retired = slices.DeleteFunc(f.retired, isOwnMark)
 	f.known[s.ID] = s
 	return true

@@ -154,7 +154,8 @@ func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window
 	if recordEnd == part.Offset {
 		return at, nil
 	}
-	part.Skip, f.dirty = split.Skip, true
+	part.Skip = split.Skip
+	f.dirty = true
 	return at, part.advance(w, recordEnd)
 }
 

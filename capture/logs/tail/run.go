@@ -210,7 +210,8 @@ func (f *follower) poll() (more bool, err error) {
 		// If one file is listed under several names, prefer a name that matches a pattern directly.
 		if previous, ok := listed[e.ID]; (!ok || previous.Rotated && !e.Rotated) &&
 			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
-			listed[e.ID], paths[e.Path] = e, true
+			listed[e.ID] = e
+			paths[e.Path] = true
 		}
 	}
 	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
@@ -274,7 +275,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		s.moved = true
 		f.dirty = true
 		for _, part := range s.parts {
-			part.Path, part.sender = e.Path, nil
+			part.Path = e.Path
+			part.sender = nil
 		}
 	}
 	s.Entry = e

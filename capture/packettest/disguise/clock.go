@@ -51,7 +51,11 @@ func timestampScripts() []script {
 	for _, at := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
 		list = append(list, script{
 			fmt.Sprintf("ts-from-%x", at),
-			func(sb *sessionBuilder) { sb.useTimestamps, sb.clock = true, at; sb.exchange(Attack) },
+			func(sb *sessionBuilder) {
+				sb.useTimestamps = true
+				sb.clock = at
+				sb.exchange(Attack)
+			},
 		})
 	}
 	return list

@@ -111,7 +111,8 @@ func commonFragmentScripts(prefix string) []script {
 	lowTTL := junkMiddle
 	otherProto := junkMiddle
 	late := thirds[1]
-	lowTTL.ttl, otherProto.otherProto = 2, true
+	lowTTL.ttl = 2
+	otherProto.otherProto = true
 	late.wait = 20 * time.Second
 	later := thirds[1]
 	later.wait = 65 * time.Second

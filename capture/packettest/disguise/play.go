@@ -197,7 +197,8 @@ func (sb *sessionBuilder) exchange(request string) {
 
 // reconnect begins a new connection on the same addresses and ports.
 func (sb *sessionBuilder) reconnect(isn uint32) {
-	sb.isn[0], sb.next = isn, [2]int{}
+	sb.isn[0] = isn
+	sb.next = [2]int{}
 }
 
 func (sb *sessionBuilder) wait(d time.Duration) { sb.capture.Now = sb.capture.Now.Add(d) }

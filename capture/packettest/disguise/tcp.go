@@ -57,7 +57,10 @@ func segmentationScripts() []script {
 	addVariants("checksum-ip", func(s *seg) { s.badIP = true })
 	addVariants("option-md5", func(s *seg) { s.opts = append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...) })
 	addVariants("option-ao", func(s *seg) { s.opts = []byte{29, 16, 1, 1, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9} })
-	addVariants("ack-missing", func(s *seg) { s.noAck, s.flags = true, packet.PSH })
+	addVariants("ack-missing", func(s *seg) {
+		s.noAck = true
+		s.flags = packet.PSH
+	})
 	addVariants("ack-no-flags", func(s *seg) { s.noAck = true })
 	addVariants("ack-ahead", func(s *seg) { s.ack = 99_999 })
 	addVariants("ack-ahead-little", func(s *seg) { s.ack = 1 })

@@ -46,12 +46,14 @@ func (a *Access) SetStatement(sql []byte) {
 // SetCommand stores a command that is not SQL.
 func (a *Access) SetCommand(operation string, text []byte, objects ...string) {
 	a.Statement, a.Cut = wire.Keep(text, StatementMax)
-	a.Operation, a.Objects = operation, objects
+	a.Operation = operation
+	a.Objects = objects
 }
 
 // Fail records an error response.
 func (a *Access) Fail(code string, text []byte) {
-	a.Outcome, a.ErrorCode = Failure, code
+	a.Outcome = Failure
+	a.ErrorCode = code
 	a.Error, _ = wire.Keep(text, TextMax)
 }
 

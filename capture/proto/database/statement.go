@@ -216,7 +216,8 @@ func Mask(sql []byte) []byte {
 		switch {
 		case (t.kind == stringLiteral || t.kind == quoted) && secret > 0:
 			out = append(append(out, sql[copied:t.at]...), "'***'"...)
-			copied, secret = t.end, 0
+			copied = t.end
+			secret = 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
 			secret = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
 			if t.upper == "PASSWORD" && nextIsFor(lex) {

@@ -40,7 +40,8 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			}
 			n := min(need-len(buffered), len(b))
 			buffered = append(buffered, b[:n]...)
-			a.partial[dir], b = buffered, b[n:]
+			a.partial[dir] = buffered
+			b = b[n:]
 			if len(buffered) < need {
 				return true
 			}

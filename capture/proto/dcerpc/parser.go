@@ -38,7 +38,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.lost[dir] = false
 	}
 	visit := func(call *Call, dir flow.Direction, isNew bool) { p.visit(c, call, dir, isNew) }
-	done, malformedBefore := 0, p.association.Malformed
+	done := 0
+	malformedBefore := p.association.Malformed
 	for len(b) > done {
 		n, ok := p.association.next(dir, b[done:], visit)
 		if !ok {

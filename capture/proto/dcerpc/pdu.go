@@ -152,7 +152,8 @@ func readHeader(b []byte) (h header, ok bool) {
 	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
 		return h, false
 	}
-	h.kind, h.flags = b[2], b[3]
+	h.kind = b[2]
+	h.flags = b[3]
 	h.order, h.little = byteOrder(b[4])
 	h.fragment = int(h.order.Uint16(b[8:]))
 	h.auth = int(h.order.Uint16(b[10:]))

@@ -191,7 +191,8 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if !t.parse(b) {
 		c.Malformed++
 		return len(b), proto.Continue

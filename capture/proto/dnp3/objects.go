@@ -117,7 +117,7 @@ func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) 
 
 // skipPoints skips the n points that follow an object header.
 func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
-	// The prefix code says whether each point is preceded by its index (1 to 3) or its size (4 to 6).
+	// The prefix code determines whether each point is preceded by its index (1 to 3) or its size (4 to 6).
 	prefix := int(qualifier >> 4 & 7)
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]
 	sizeBytes := [8]int{4: 1, 5: 2, 6: 4}[prefix]

@@ -143,7 +143,8 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 // raiseAnomaly creates a transaction that only carries an anomaly.
 func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	c.Begin(t)
 	t.Anomaly(anomaly)
 	t.finish(dir)
@@ -174,9 +175,11 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to ui
 	f.Objects, end = parseObjects(body, carriesData(f.Function))
 	t := p.assignFragment(c, dir, &f)
 	if dir == flow.ToServer {
-		t.Master, t.Outstation = from, to
+		t.Master = from
+		t.Outstation = to
 	} else {
-		t.Master, t.Outstation = to, from
+		t.Master = to
+		t.Outstation = from
 	}
 	switch {
 	case short, end == objectsShort && !f.Cut:
@@ -208,7 +211,9 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	// Functions 8, 10 and 12 are the freeze requests that take no response.
 	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 ||
 		f.Function == 10 || f.Function == 12:
-		t.OneSide, t.Only = true, dir // no response is expected
+		// no response is expected
+		t.OneSide = true
+		t.Only = dir
 	default:
 		if len(p.waiting) >= waitingMax {
 			p.waiting[0].Anomaly("flooded")

@@ -113,7 +113,8 @@ func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	c.Frames.Mark("pdu", b, 0, len(b))
 	t := &Transaction{TCP: !p.datagram, MDNS: p.mdns}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Raw = append([]byte(nil), b...)
 	anomalies, err := t.Parse(t.Raw)
 	if err != nil {

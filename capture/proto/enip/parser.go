@@ -239,7 +239,8 @@ func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, pdu *PDU)
 	t := &Transaction{finished: true}
 	t.PDUs[dir] = pdu
 	// The transaction has data only in direction dir.
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly("invalid_pdu")
 	c.Begin(t)
 	t.Touch(dir)

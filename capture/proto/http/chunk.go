@@ -41,7 +41,8 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 		h.stage = atTrailer
 		h.tx.advance(dir, InTrailer)
 	default:
-		h.stage, h.left = atData, size
+		h.stage = atData
+		h.left = size
 	}
 	return blank + i + 1, proto.Continue
 }

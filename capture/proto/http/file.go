@@ -31,7 +31,8 @@ func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File 
 			if !ok {
 				t.Anomaly("range_invalid")
 			}
-			f.Start, f.Whole = first, total
+			f.Start = first
+			f.Whole = total
 		}
 	}
 	f.Expect(t.Side(dir).ContentLength)

@@ -195,7 +195,8 @@ func (f *form) endPart() {
 		f.body.tx.Anomaly("multipart_no_filedata")
 	}
 	f.file.Close()
-	f.file, f.awaitingData = nil, false
+	f.file = nil
+	f.awaitingData = false
 }
 
 // gap records n missing bytes. The current part receives the carried-over bytes and then the gap.

@@ -58,7 +58,8 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 		raw = append(raw, "\r\n"...)
 		list = t.joinField(list, f)
 	}
-	m.RawHeaders, m.Headers = raw, list
+	m.RawHeaders = raw
+	m.Headers = list
 	if dir == flow.ToServer {
 		t.framedRequest(protocol)
 	} else {

@@ -268,7 +268,8 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 	c.Begin(t)
 	h.tx = t
 	if dir == flow.ToServer {
-		t.RequestSeen, p.sawRequest = true, true
+		t.RequestSeen = true
+		p.sawRequest = true
 		if len(p.waiting) >= waitingMax {
 			p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 		}
@@ -385,7 +386,8 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	h := &p.sides[dir]
 	if h.tx == nil {
-		h.stage, h.scanned = atLost, 0
+		h.stage = atLost
+		h.scanned = 0
 		return proto.Continue
 	}
 	m := h.tx.Side(dir)

@@ -97,7 +97,8 @@ func (t *Transaction) normaliseTarget() {
 		if hasInvalidPort(authority, port) {
 			t.Anomaly("invalid_authority_port")
 		}
-		r.HostRaw, r.Host = authority, host
+		r.HostRaw = authority
+		r.Host = host
 	}
 }
 
@@ -122,7 +123,8 @@ func (t *Transaction) resolveHost(dir flow.Direction, serverPort uint16) {
 		t.deferHostAnomaly("request_server_port_tcp_port_mismatch")
 	}
 	if r.Host == nil {
-		r.Host, r.HostRaw = host, v
+		r.Host = host
+		r.HostRaw = v
 	} else if !bytes.Equal(r.Host, host) {
 		t.deferHostAnomaly("host_header_ambiguous")
 	}
@@ -156,7 +158,8 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 	case r.Chunked:
 		h.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage, h.left = atLength, r.ContentLength
+		h.stage = atLength
+		h.left = r.ContentLength
 	default:
 		if bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1") {
 			h.stage = atClose

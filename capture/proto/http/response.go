@@ -60,7 +60,8 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 			t.Anomaly("100_continue_already_seen")
 		}
 		t.continued = true
-		h.stage, h.tx = atStart, nil
+		h.stage = atStart
+		h.tx = nil
 		return proto.Continue
 	case r.Status == 101:
 		p.tunnel = t.RequestSeen && len(p.waiting) > 0
@@ -88,7 +89,8 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	case r.Chunked:
 		h.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage, h.left = atLength, r.ContentLength
+		h.stage = atLength
+		h.left = r.ContentLength
 	case r.ContentLength == 0:
 		h.stage = atTrailing
 	default:

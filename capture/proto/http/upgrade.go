@@ -47,6 +47,7 @@ func (t *Transaction) setNextProtocol(c *proto.Context) {
 		app = upgradeProtocol(&t.Request.Message)
 	}
 	if app != flow.AppUnknown {
-		c.Next, c.NextData = app, Switched{t}
+		c.Next = app
+		c.NextData = Switched{t}
 	}
 }

@@ -22,7 +22,8 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 				if end < 0 {
 					end = len(rest)
 				}
-				authority, rest = rest[:end], rest[end:]
+				authority = rest[:end]
+				rest = rest[end:]
 			}
 		}
 	}

@@ -61,7 +61,8 @@ func (m *dohMessage) finish(c *proto.Context, dir flow.Direction) *dns.Transacti
 	}
 	c.Flow.App = flow.AppDoH2 // lets rules distinguish DoH connections
 	t := dns.Carried(c, dir, m.b)
-	m.b, m.discarded = nil, true
+	m.b = nil
+	m.discarded = true
 	return t
 }
 

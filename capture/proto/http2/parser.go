@@ -297,7 +297,8 @@ func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []
 func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
 	h := &p.half[dir]
 	s := h.dataStream
-	h.dataStream, h.skip = nil, h.padding
+	h.dataStream = nil
+	h.skip = h.padding
 	h.padding = 0
 	if s != nil && h.dataEndsStream {
 		p.endSide(c, dir, s, true)
@@ -353,7 +354,8 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	h.blockOpen = false
 	h.blockStream = nil
 	h.fields = nil
-	h.prefaceDone, h.lost = true, true
+	h.prefaceDone = true
+	h.lost = true
 	p.resetTable(dir)
 	return proto.Continue
 }

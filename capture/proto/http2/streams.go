@@ -49,7 +49,8 @@ func (p *Parser) removeStream(id uint32) {
 		if h.dataStream != nil && h.dataStream.tx.Stream == id {
 			h.dataStream = nil // skip the rest of its frame
 			h.skip += h.dataLeft + h.padding
-			h.dataLeft, h.padding = 0, 0
+			h.dataLeft = 0
+			h.padding = 0
 		}
 	}
 }

@@ -163,7 +163,8 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 		return n, proto.Continue // without the marker, a datagram on port 4500 is ESP or a keep-alive
 	}
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if !t.parse(message) {
 		c.Malformed++
 		t.Anomaly("malformed_data")

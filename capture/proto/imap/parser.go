@@ -363,7 +363,8 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 		return proto.Continue
 	}
 	p.abortMail(dir)
-	state.literalLeft, state.afterLiteral = 0, false
+	state.literalLeft = 0
+	state.afterLiteral = false
 	state.lines.Lose()
 	return proto.Continue
 }
@@ -392,6 +393,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		if p.responding != nil {
 			p.responding.finish()
 		}
-		p.waiting, p.responding = nil, nil
+		p.waiting = nil
+		p.responding = nil
 	}
 }

@@ -94,7 +94,8 @@ func isMail(b []byte) bool {
 	if i < 0 {
 		return false
 	}
-	section, item := upper[i+1:len(upper)-1], upper[:i]
+	section := upper[i+1 : len(upper)-1]
+	item := upper[:i]
 	if !bytes.HasSuffix(item, []byte("BODY")) && !bytes.HasSuffix(item, []byte("BINARY")) &&
 		!bytes.HasSuffix(item, []byte("BODY.PEEK")) {
 		return false

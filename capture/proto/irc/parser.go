@@ -123,7 +123,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseMessage parses one line.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	ok := t.parse(l.Text)
 	if !ok {
 		c.Malformed++

@@ -152,7 +152,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseMessage parses one message and creates its transaction.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if err := t.Parse(b); err != nil {
 		c.Malformed++
 		p.reportMalformed(c, dir)
@@ -176,7 +177,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 // reportMalformed creates a transaction that carries only the malformed_data anomaly.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly("malformed_data")
 	c.Begin(t)
 	t.Touch(dir)

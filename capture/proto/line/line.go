@@ -38,13 +38,15 @@ func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 		c.scanned = len(b)
 		return Line{}, 0
 	case i < 0 || i > limit:
-		c.scanned, c.skipping = 0, true
+		c.scanned = 0
+		c.skipping = true
 		return Line{Text: b[:limit], Cut: true}, limit
 	}
 	c.scanned = 0
 	l = Line{Text: b[:i], End: 1}
 	if i > 0 && b[i-1] == '\r' {
-		l.Text, l.End = b[:i-1], 2
+		l.Text = b[:i-1]
+		l.End = 2
 	}
 	return l, i + 1
 }
@@ -53,7 +55,10 @@ func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 func (c *Cutter) Reset() { *c = Cutter{} }
 
 // Lose makes Next skip the bytes up to the next line ending, because the start of that line is missing.
-func (c *Cutter) Lose() { c.scanned, c.skipping = 0, true }
+func (c *Cutter) Lose() {
+	c.scanned = 0
+	c.skipping = true
+}
 
 // Fold returns a copy of b with ASCII letters in upper case, for comparing commands. It returns nil if b is longer than
 // max bytes.
@@ -89,7 +94,8 @@ func HasFold(b []byte, word string) bool {
 // Clip returns a copy of at most max bytes of b, and whether it was truncated.
 func Clip(b []byte, max int) (clipped []byte, cut bool) {
 	if len(b) > max {
-		b, cut = b[:max], true
+		b = b[:max]
+		cut = true
 	}
 	return append([]byte(nil), b...), cut
 }

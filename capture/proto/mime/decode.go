@@ -33,7 +33,8 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 			d.n++
 			if d.n == 4 {
 				dst = append(dst, byte(d.acc>>16), byte(d.acc>>8), byte(d.acc))
-				d.acc, d.n = 0, 0
+				d.acc = 0
+				d.n = 0
 			}
 		case v == 64:
 			// Padding is valid after two or three characters of a group. After two, a second "=" may follow.
@@ -55,7 +56,8 @@ func (d *base64Decoder) flush(dst []byte) []byte {
 	case 3:
 		dst = append(dst, byte(d.acc>>10), byte(d.acc>>2))
 	}
-	d.acc, d.n = 0, 0
+	d.acc = 0
+	d.n = 0
 	return dst
 }
 

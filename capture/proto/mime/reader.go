@@ -352,7 +352,8 @@ func (r *Reader) readUULine(b []byte) {
 	if r.uu == nil {
 		if name := parseUUBegin(b); name != nil && (r.isText || r.coding == uuencoded) {
 			if len(r.uuName) > 0 { // mail clients save the file under the header's name
-				name, r.uuName = r.uuName, nil
+				name = r.uuName
+				r.uuName = nil
 			}
 			r.uu = r.openFile(name[:min(len(name), nameBytesMax)])
 		}

@@ -147,7 +147,8 @@ func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction
 
 // finishOneSided ends a transaction that has only one message.
 func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.finish(dir)
 }
 

@@ -164,7 +164,8 @@ func isSecret(name string) bool {
 func render(dst, b []byte, limit, depth int, array bool) []byte {
 	open, closing := byte('{'), byte('}')
 	if array {
-		open, closing = '[', ']'
+		open = '['
+		closing = ']'
 	}
 	dst = append(dst, open)
 	d := newDocumentReader(b)

@@ -185,7 +185,8 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 		if collection == "$cmd" {
 			return req, req.parseCommand(r.Rest())
 		}
-		req.name, req.collection = "find", collection
+		req.name = "find"
+		req.collection = collection
 		return req, true
 	case opInsert, opUpdate, opDelete, opGetMore:
 		r.Skip(4)
@@ -206,7 +207,8 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 		}
 		return req, !r.Short()
 	case opKill:
-		req.name, req.noReply = "killCursors", true
+		req.name = "killCursors"
+		req.noReply = true
 		return req, true
 	}
 	return req, false

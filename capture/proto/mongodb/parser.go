@@ -179,7 +179,8 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 			t.Objects = []string{req.collection}
 		}
 		if req.user != "" {
-			p.pendingUser, t.User = req.user, req.user
+			p.pendingUser = req.user
+			t.User = req.user
 		} else if strings.EqualFold(req.name, "saslContinue") {
 			t.User = p.pendingUser
 			t.login = p.pendingUser

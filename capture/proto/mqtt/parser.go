@@ -179,7 +179,8 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 // begin starts an exchange with its first packet.
 func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transaction {
 	t := &Transaction{Version: p.version}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.add(m)
 	if !p.connackSeen && m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned {
 		t.Anomaly("unintroduced_message")
@@ -191,7 +192,8 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transac
 
 func (p *Parser) finish(t *Transaction) {
 	p.pendingPayload -= t.pendingPayload
-	t.pendingPayload, t.done = 0, true
+	t.pendingPayload = 0
+	t.done = true
 	t.Touch(t.Only)
 }
 

@@ -200,7 +200,8 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 func (p *Parser) begin(c *proto.Context) *Transaction {
 	p.finish()
 	t := &Transaction{Exchange: database.Exchange{Requested: true}}
-	t.User, t.Database = p.user, p.database
+	t.User = p.user
+	t.Database = p.database
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	p.current = t
@@ -209,7 +210,8 @@ func (p *Parser) begin(c *proto.Context) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		t.Over, p.current = true, nil
+		t.Over = true
+		p.current = nil
 		t.Touch(flow.ToServer)
 		t.Touch(flow.ToClient)
 	}
@@ -277,7 +279,8 @@ func (p *Parser) handleLogin(c *proto.Context, msg *messageBuffer) {
 	t := p.current
 	if t == nil || !t.Login {
 		t = p.begin(c)
-		t.Login, t.Operation = true, "LOGIN"
+		t.Login = true
+		t.Operation = "LOGIN"
 	}
 	l, ok := parseLogin(msg.body)
 	if !ok {

@@ -67,7 +67,8 @@ func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 		return proto.Fail
 	}
 	t.Server, t.Auth = truncateName(g.version), truncateName(g.plugin)
-	p.caps, p.phase = g.caps, expectResponse
+	p.caps = g.caps
+	p.phase = expectResponse
 	return proto.Continue
 }
 
@@ -178,7 +179,8 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		if body[0] != markOK {
 			return false // part of the authentication exchange
 		}
-		p.user, p.database = t.User, t.Database
+		p.user = t.User
+		p.database = t.Database
 	case comStmtFetch:
 		state.stage = atRows
 		return p.handleResponsePacket(c, t, body, false)

@@ -146,13 +146,15 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 func (p *Parser) begin(c *proto.Context, command uint8) *Transaction {
 	t := &Transaction{Command: command}
-	t.User, t.Database = p.user, p.database
+	t.User = p.user
+	t.Database = p.database
 	c.Begin(t)
 	return t
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.Requested, t.Over = true, true
+	t.Requested = true
+	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }

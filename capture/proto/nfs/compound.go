@@ -255,7 +255,8 @@ func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 		switch op {
 		case opLookup, opOpen, opCreate:
 			if len(names) > 0 {
-				name, names = names[0], names[1:]
+				name = names[0]
+				names = names[1:]
 			}
 		}
 		if status != 0 {

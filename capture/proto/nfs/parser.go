@@ -214,7 +214,8 @@ func (p *Parser) finishPiece(state *directionState) {
 	if state.transfer != nil {
 		state.transfer.finish()
 	}
-	state.transfer, state.skip = nil, state.remaining
+	state.transfer = nil
+	state.skip = state.remaining
 }
 
 // truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
@@ -222,7 +223,8 @@ func (p *Parser) truncateData(state *directionState) {
 	if state.data > 0 {
 		state.transfer.lost(state.data)
 		state.transfer.finish()
-		state.data, state.transfer = 0, nil
+		state.data = 0
+		state.transfer = nil
 	}
 }
 
@@ -275,7 +277,8 @@ func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 // reportMalformed creates a transaction that has only the anomaly malformed_data.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly("malformed_data")
 	c.Begin(t)
 	t.progress[dir.Other()] = Done

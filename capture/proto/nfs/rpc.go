@@ -245,7 +245,8 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 		}
 	}
 	if rpc.tx != nil {
-		rpc.tx.Answered, rpc.tx.Status = true, status
+		rpc.tx.Answered = true
+		rpc.tx.Status = status
 		rpc.tx.advance(flow.ToClient, Done)
 	}
 }

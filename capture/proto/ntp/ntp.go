@@ -106,7 +106,8 @@ func (t *Transaction) parse(b []byte) bool {
 		return false
 	}
 	t.Readable = true
-	t.Version, t.Mode = b[0]>>3&7, b[0]&7
+	t.Version = b[0] >> 3 & 7
+	t.Mode = b[0] & 7
 	switch t.Mode {
 	case ModeControl:
 		t.Response = b[1]&0x80 != 0
@@ -168,14 +169,15 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New returns a parser for one flow. It ignores its argument, which says whether the flow uses datagrams.
+// New returns a parser for one flow. It ignores its argument, which is true if the flow uses datagrams.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
 	// The transaction exists only in the direction dir.
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if !t.parse(b) {
 		c.Malformed++
 		t.Anomaly("malformed_data")

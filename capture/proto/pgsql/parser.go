@@ -180,8 +180,10 @@ func (p *Parser) finish(t *Transaction) {
 // reportAnomaly creates a transaction for a message that cannot be parsed.
 func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Kind: Broken}
-	t.User, t.Database = p.user, p.database
-	t.OneSide, t.Only = true, dir
+	t.User = p.user
+	t.Database = p.database
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	p.finish(t)
@@ -211,7 +213,8 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		if _, have := p.prepared[name]; have || len(p.prepared) < preparedMax {
 			p.prepared[name] = text
 		}
-		p.parsed, p.hasParsed = text, true
+		p.parsed = text
+		p.hasParsed = true
 	case 'B':
 		portal := boundedString(r.Text())
 		name := boundedString(r.Text())
@@ -225,7 +228,8 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		t := p.begin(c, Execution, "")
 		t.Text = p.portals[boundedString(r.Text())]
 		t.SetStatement(t.Text)
-		p.parsed, p.hasParsed = nil, false
+		p.parsed = nil
+		p.hasParsed = false
 		p.addPending(pendingRequest{t, 'E'})
 	case 'C':
 		if kind := r.U8(); kind == 'S' {
@@ -251,7 +255,8 @@ func (p *Parser) handleSync(c *proto.Context) {
 		t.Text = p.parsed
 		t.SetStatement(t.Text)
 		t.Operation = "PREPARE"
-		p.parsed, p.hasParsed = nil, false
+		p.parsed = nil
+		p.hasParsed = false
 		p.addPending(pendingRequest{t, 'P'})
 	}
 	p.addPending(pendingRequest{nil, 'S'})
@@ -338,7 +343,8 @@ func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 		if p.database == "" {
 			p.database = p.user // the server's default
 		}
-		t.User, t.Database = p.user, p.database
+		t.User = p.user
+		t.Database = p.database
 		p.finish(p.login)
 		p.login = t
 	default:
@@ -352,7 +358,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	if !p.frames.Gap(dir, rest, n) {
 		p.finish(p.login)
 		p.finish(p.encryption)
-		p.login, p.encryption = nil, nil
+		p.login = nil
+		p.encryption = nil
 		p.finishAll()
 	}
 	return proto.Continue

@@ -64,7 +64,8 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 	if offset > offsetMax {
 		offset = f.Next
 	}
-	f.outOfOrder, f.overlap = false, 0
+	f.outOfOrder = false
+	f.overlap = 0
 	if offset < f.Next {
 		f.overlap = f.Next - offset
 		return Overlap
@@ -120,7 +121,9 @@ func (f *File) Write(b []byte) bool {
 // Lost records that the next n bytes of the current piece are missing.
 func (f *File) Lost(n int) {
 	if f.outOfOrder {
-		f.outOfOrder, f.overlap = false, 1<<63 // drop the rest of the piece
+		// drop the rest of the piece
+		f.outOfOrder = false
+		f.overlap = 1 << 63
 		return
 	}
 	skip := min(f.overlap, uint64(n))
@@ -135,7 +138,8 @@ func (f *File) Lost(n int) {
 // Finish ends the current piece, writes the queued pieces that follow it directly, and reports whether that made the
 // file grow.
 func (f *File) Finish() bool {
-	f.outOfOrder, f.overlap = false, 0
+	f.outOfOrder = false
+	f.overlap = 0
 	return f.flushQueue(f.Next)
 }
 

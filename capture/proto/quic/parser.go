@@ -171,7 +171,8 @@ func readVarint(b []byte) (uint64, int) {
 func (p *Parser) begin(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
 	t := &Transaction{}
 	be.PutUint32(t.Version[:], version)
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	c.Begin(t)
 	t.Touch(dir)
 	return t
@@ -201,7 +202,9 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 	t := p.begin(c, dir, h.version)
 	if h.kind != typeInitial || h.end == 0 {
 		if dir == flow.ToClient && (h.version == 0 || h.end == 0 && h.kind == typeRetry) {
-			p.keys, p.dirs = nil, [2]directionState{} // the client restarts with another version or connection ID
+			// the client restarts with another version or connection ID
+			p.keys = nil
+			p.dirs = [2]directionState{}
 		}
 		return h.end
 	}
@@ -337,7 +340,8 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 	default:
 		t.Anomaly("error_on_data")
 	}
-	state.hello, state.fragments = nil, nil
+	state.hello = nil
+	state.fragments = nil
 }
 
 // add inserts b into the hello at the given offset.

@@ -112,7 +112,9 @@ func (p *Parser) parseTLS(c *proto.Context, dir flow.Direction, b []byte) (int, 
 	flush := c.Flush
 	n, v := p.tls.Data(c, dir, b)
 	if v == proto.Sealed {
-		v, c.Flush = proto.Stop, flush // the end of the handshake does not end inspection
+		// the end of the handshake does not end inspection
+		v = proto.Stop
+		c.Flush = flush
 	}
 	return n, v
 }

@@ -246,7 +246,8 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 		return
 	}
 	t := &Transaction{Words: r.words, repliesExpected: 1}
-	t.User, t.Database = p.user, p.database
+	t.User = p.user
+	t.Database = p.database
 	t.describeCommand(r.truncated)
 	switch t.Operation {
 	case "AUTH":

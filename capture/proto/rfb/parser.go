@@ -168,7 +168,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		if t.SecuritySeen && t.Security == SecurityVNC && !t.ResultSeen {
 			return p.fail(c, "confused_state", b)
 		}
-		t.Shared, t.SharedSeen = b[0] != 0, true
+		t.Shared = b[0] != 0
+		t.SharedSeen = true
 		p.finishSide(dir)
 		return 1
 	}
@@ -301,8 +302,10 @@ func (p *Parser) parseServerInit(c *proto.Context, b []byte) int {
 	t := p.tx
 	t.Width = binary.BigEndian.Uint16(b)
 	t.Height = binary.BigEndian.Uint16(b[2:])
-	t.BitsPerPixel, t.Depth = b[4], b[5]
-	t.Name, t.InitSeen = name, true
+	t.BitsPerPixel = b[4]
+	t.Depth = b[5]
+	t.Name = name
+	t.InitSeen = true
 	p.finishSide(flow.ToClient)
 	c.Flush[flow.ToClient] = true
 	return serverInitBytes - 4 + n

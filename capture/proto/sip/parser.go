@@ -128,7 +128,8 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 // parseHead starts a transaction from a start line and headers. It returns nil if they are not valid SIP.
 func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *Transaction {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	first, rest, _ := bytes.Cut(head, []byte{'\n'})
 	if !t.parseStartLine(bytes.TrimRight(first, "\r")) {
 		p.reportMalformed(c, dir, "invalid_data")
@@ -160,7 +161,8 @@ func (t *Transaction) markFrames(c *proto.Context, head []byte, bodyLen int) {
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{progress: Done}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	c.Begin(t)
 	t.Anomaly(anomaly)
 	t.Touch(dir)
@@ -183,7 +185,8 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 	side.tx.extractSDP()
 	side.tx.progress = Done
 	side.tx.Touch(dir)
-	side.tx, side.bodyRemaining = nil, 0
+	side.tx = nil
+	side.bodyRemaining = 0
 }
 
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {

@@ -100,7 +100,8 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
 		r.handle = p.newHandle(r, t.Name)
-		t.treeShare, t.Pipe = r.handle.share, r.handle.pipe
+		t.treeShare = r.handle.share
+		t.Pipe = r.handle.pipe
 	case cmd2Close:
 		r.handle = p.requestHandle(r, hdr, body[8:24])
 		p.copyHandleInfo(t, r.handle)
@@ -241,7 +242,8 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []b
 			return false
 		}
 		r.tx = p.begin(c, r)
-		r.tx.Delete, r.disposition = true, true
+		r.tx.Delete = true
+		r.disposition = true
 	default:
 		return false
 	}

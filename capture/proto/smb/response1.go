@@ -162,7 +162,8 @@ func (p *Parser) parseOpenResponse1(r *request, blk block) {
 	default:
 		return
 	}
-	t.HasHandle, r.handle.size = true, t.Size
+	t.HasHandle = true
+	r.handle.size = t.Size
 	p.registerHandle(r.handle, t.Handle)
 }
 
@@ -183,7 +184,8 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, 
 	data := clampedSlice(msg, dataOffset, n)
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
-			t.Status, t.Answered = hdr.status, true
+			t.Status = hdr.status
+			t.Answered = true
 		}
 		return
 	}

@@ -19,7 +19,8 @@ func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusB
 func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
 		if r := p.findPending(2, hdr.id, hdr.command, true); r != nil && r.tx != nil && !r.tx.Answered {
-			r.tx.Status, r.tx.Answered = hdr.status, true
+			r.tx.Status = hdr.status
+			r.tx.Answered = true
 		}
 		return // the final response follows
 	}
@@ -69,7 +70,8 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 
 // recordResponse2 copies the status, session and tree of an SMB 2 response into its transaction.
 func recordResponse2(t *Transaction, hdr *header2) {
-	t.Status, t.Answered = hdr.status, true
+	t.Status = hdr.status
+	t.Answered = true
 	if hdr.session != 0 {
 		t.Session = hdr.session
 	}
@@ -194,7 +196,8 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, 
 	data := clampedSlice(b, dataOffset, n)
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
-			t.Status, t.Answered = hdr.status, true
+			t.Status = hdr.status
+			t.Answered = true
 		}
 		return
 	}

@@ -176,7 +176,8 @@ func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
 		if next <= at { // a chain only goes forward
 			return true
 		}
-		at, command = next, blk.words[0]
+		at = next
+		command = blk.words[0]
 	}
 	return true
 }
@@ -277,7 +278,8 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 		if len(blk.words) < 48 {
 			return
 		}
-		at, n := blk.bytesOffset, int(le.Uint16(blk.words[5:]))
+		at := blk.bytesOffset
+		n := int(le.Uint16(blk.words[5:]))
 		if hdr.isUnicode() {
 			at += at & 1
 		}
@@ -317,7 +319,8 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 func (p *Parser) newHandle1(r *request) {
 	r.handle = &handle{name: r.tx.Name}
 	if tr := p.findTree(0, r.tree); tr != nil {
-		r.handle.share, r.handle.pipe = tr.name, tr.pipe
+		r.handle.share = tr.name
+		r.handle.pipe = tr.pipe
 		r.tx.Pipe = tr.pipe
 	}
 }
@@ -383,7 +386,8 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 	data := clampedSlice(msg, dataOffset, n)
 	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-			r.handle.pipe, r.tx = true, t
+			r.handle.pipe = true
+			r.tx = t
 			p.addPending(r)
 			return
 		}

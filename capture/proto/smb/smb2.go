@@ -138,7 +138,8 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 		return
 	}
 	t := &Transaction{Version: version, Command: command, MessageID: id, Dialect: p.dialect}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	if dir == flow.ToServer {
 		t.Anomaly("response_to_server")
 	} else {
@@ -201,7 +202,8 @@ func (s *sideState) beginBulk(transfer *fileTransfer, pad, data, tail int) {
 // beginWrite prepares a handle's file for n bytes.
 func (p *Parser) beginWrite(c *proto.Context, r *request, file *handle, offset uint64, n int) *fileTransfer {
 	transfer := p.transferFor(c, file, flow.ToServer, r, offset)
-	r.tx, r.handle = transfer.tx, file
+	r.tx = transfer.tx
+	r.handle = file
 	if p.maxWrite > 0 && n > int(p.maxWrite) || n > maxIOBytes {
 		transfer.tx.Anomaly("write_request_too_large")
 	}
@@ -212,7 +214,8 @@ func (p *Parser) beginWrite(c *proto.Context, r *request, file *handle, offset u
 // beginRead prepares a handle's file for n bytes of a response.
 func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *fileTransfer {
 	transfer := p.transferFor(c, r.handle, flow.ToClient, r, r.offset)
-	transfer.tx.Status, transfer.tx.Answered = status, true
+	transfer.tx.Status = status
+	transfer.tx.Answered = true
 	if p.maxRead > 0 && n > int(p.maxRead) || n > maxIOBytes {
 		transfer.tx.Anomaly("read_response_too_large")
 	}

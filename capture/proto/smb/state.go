@@ -158,7 +158,8 @@ func (p *Parser) findTree(session uint64, id uint32) *tree {
 func (p *Parser) newHandle(r *request, name []byte) *handle {
 	h := &handle{name: name}
 	if t := p.findTree(r.session, r.tree); t != nil {
-		h.share, h.pipe = t.name, t.pipe
+		h.share = t.name
+		h.pipe = t.pipe
 	}
 	return h
 }
@@ -176,10 +177,12 @@ func (p *Parser) registerHandle(h *handle, id [16]byte) {
 		p.handles[0].close(false)
 		p.handles = append(p.handles[:0], p.handles[1:]...)
 	}
-	h.id, h.hasID = id, true
+	h.id = id
+	h.hasID = true
 	for _, transfer := range h.transfers {
 		if transfer != nil {
-			transfer.tx.Handle, transfer.tx.HasHandle = id, true
+			transfer.tx.Handle = id
+			transfer.tx.HasHandle = true
 		}
 	}
 	p.handles = append(p.handles, h)
@@ -257,7 +260,8 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 			t.treeShare = h.share
 			t.Name = h.name
 			t.Pipe = true
-			t.Handle, t.HasHandle = h.id, h.hasID
+			t.Handle = h.id
+			t.HasHandle = h.hasID
 			call.Owner = t
 			if dir == flow.ToClient {
 				t.end(flow.ToServer)

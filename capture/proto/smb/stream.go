@@ -82,7 +82,8 @@ func (p *Parser) parseSessionHeader(c *proto.Context, side *sideState, b []byte)
 		return 1
 	}
 	c.Frames.Record("nbss.pdu", "nbss.hdr", "nbss.data", b, nbssBytes, nbssBytes+n)
-	side.left, side.atFirstMessage = n, true
+	side.left = n
+	side.atFirstMessage = true
 	if b[0] != nbssMessage {
 		side.skip(n)
 	}
@@ -172,7 +173,8 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	if p.maxRead > 0 {
 		t.Version = 2
 	}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Anomaly(anomaly)
 	c.Begin(t)
 	t.advance(dir, Done)
@@ -266,7 +268,8 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		h.finishPieceIfDone()
 	}
 	k = min(h.tail, toSkip)
-	h.tail, h.left = h.tail-k, h.left-k
+	h.tail = h.tail - k
+	h.left = h.left - k
 	h.inBulk = h.pad+h.data+h.tail > 0
 	p.dropRPCFragments(dir)
 	return proto.Continue

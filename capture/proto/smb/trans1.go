@@ -33,7 +33,8 @@ func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg 
 	r.handle = p.findOrAddHandle(r, handleID1(words[30:]))
 	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
 	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-		r.handle.pipe, r.tx = true, t
+		r.handle.pipe = true
+		r.tx = t
 	}
 }
 

@@ -187,7 +187,8 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	case modeDataPending, modeData:
 		p.writePartialLine(rest)
 		p.mail.Gap(n)
-		p.mode, p.atLineStart = modeData, true
+		p.mode = modeData
+		p.atLineStart = true
 		p.lines[dir].Reset()
 	case modeChunk:
 		k := min(n, p.chunkLeft)
@@ -216,7 +217,8 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 			}
 			p.tx.advance(dir, Done)
 		}
-		p.mailComplete, p.mail = true, nil
+		p.mailComplete = true
+		p.mail = nil
 		return
 	}
 	for _, w := range p.waiting {

@@ -132,7 +132,8 @@ func (p *Parser) finishServerSide(t *Transaction) {
 // acceptStartTLS ends the open transactions after the server has accepted STARTTLS. The client's next bytes show
 // whether TLS follows.
 func (p *Parser) acceptStartTLS(t *Transaction) {
-	t.TLS, p.tlsAccepted = true, true
+	t.TLS = true
+	p.tlsAccepted = true
 	p.endMail()
 	for _, w := range p.waiting {
 		w.tx.advance(flow.ToClient, Done)

@@ -102,7 +102,8 @@ func (t *Transaction) Event(e *event.Event) {
 	values := make([]string, len(t.Bindings))
 	hasValues := false
 	for i, b := range t.Bindings {
-		names[i], values[i] = b.OID, b.Value
+		names[i] = b.OID
+		values[i] = b.Value
 		hasValues = hasValues || b.Value != ""
 	}
 	e.Strs(event.SNMPVars, names)
@@ -147,7 +148,8 @@ func New(bool) proto.Parser { return &Parser{} }
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	t.Readable = t.parse(b)
 	if !t.Readable {
 		c.Malformed++

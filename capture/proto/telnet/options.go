@@ -62,7 +62,8 @@ func (f *commandFilter) appendText(dst, b []byte) []byte {
 			case c >= will && c <= dont:
 				f.state = afterVerb
 			case c == sb:
-				f.state, f.sub = inSub, f.sub[:0]
+				f.state = inSub
+				f.sub = f.sub[:0]
 			default:
 				f.state = inText
 			}

@@ -266,7 +266,8 @@ func (p *Parser) finishOutput() {
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
 	p.filters[dir].state = inText
 	if dir == flow.ToServer {
-		p.escape, p.truncated = 0, true
+		p.escape = 0
+		p.truncated = true
 	} else {
 		p.serverLine = p.serverLine[:0]
 	}

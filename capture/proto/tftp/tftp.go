@@ -187,7 +187,8 @@ func (p *Parser) handleTransferPacket(dir flow.Direction, op uint16, b []byte) {
 // finish ends the request that is under way.
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		t.finished, p.current = true, nil
+		t.finished = true
+		p.current = nil
 		t.Touch(flow.ToClient)
 	}
 }

@@ -324,7 +324,8 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 	if side.encrypted {
 		return
 	}
-	side.encrypted, side.message = true, nil
+	side.encrypted = true
+	side.message = nil
 	t := p.tx
 	t.Encrypted[dir] = true
 	// Up to TLS 1.2, a server that encrypts without having sent a certificate has resumed a session.

@@ -150,7 +150,8 @@ func (p *Parser) finish() {
 		if t.Answering && !t.connect {
 			t.Succeed()
 		}
-		t.Over, p.current = true, nil
+		t.Over = true
+		p.current = nil
 		t.Touch(flow.ToServer)
 		t.Touch(flow.ToClient)
 	}

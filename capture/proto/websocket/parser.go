@@ -127,7 +127,8 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 	if len(b) < at+n {
 		return 0, true
 	}
-	t.OneSide, t.Only = true, dir
+	t.OneSide = true
+	t.Only = dir
 	payload := bytes.Clone(b[at : at+n])
 	for i := range payload {
 		if key != nil {
@@ -171,7 +172,8 @@ func (s *directionState) reassemble(t *Transaction) {
 	}
 	if s.open {
 		t.Payload = s.parts
-		s.open, s.parts = false, nil
+		s.open = false
+		s.parts = nil
 	}
 	if s.compressed {
 		s.decompress(t)

@@ -53,7 +53,8 @@ func (f *Frames) Next(dir flow.Direction, b []byte) (m Frame, ok bool) {
 		return m, true
 	}
 	n := int(min(size, int64(len(b)), int64(f.Max)))
-	m.Bytes, m.Size = b[:n], size
+	m.Bytes = b[:n]
+	m.Size = size
 	have := int(min(size, int64(len(b))))
 	m.Taken += have
 	f.skip[dir] = size - int64(have)

@@ -34,7 +34,8 @@ func (r *Reader) Peek() []byte { return r.b }
 // Bytes reads n bytes. It returns nil if there are fewer or n is negative.
 func (r *Reader) Bytes(n int) []byte {
 	if r.short || n < 0 || n > len(r.b) {
-		r.short, r.b = true, nil
+		r.short = true
+		r.b = nil
 		return nil
 	}
 	b := r.b[:n:n]
@@ -49,7 +50,8 @@ func (r *Reader) Skip(n int) { r.Bytes(n) }
 func (r *Reader) Text() []byte {
 	n := bytes.IndexByte(r.b, 0)
 	if n < 0 {
-		r.short, r.b = true, nil
+		r.short = true
+		r.b = nil
 		return nil
 	}
 	b := r.b[:n:n]
@@ -124,7 +126,8 @@ func (r *Reader) LE64() uint64 {
 // Keep returns a copy of at most n bytes of b, and reports whether b was truncated.
 func Keep(b []byte, n int) (kept []byte, cut bool) {
 	if len(b) > n {
-		b, cut = b[:n], true
+		b = b[:n]
+		cut = true
 	}
 	return append([]byte(nil), b...), cut
 }

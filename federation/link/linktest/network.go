@@ -40,7 +40,8 @@ func NewNetwork(seed uint64) *Network {
 func (n *Network) Impair(loss float64, delay time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.loss, n.delay = loss, delay
+	n.loss = loss
+	n.delay = delay
 }
 
 // Spread adds a random extra delay of up to d to each packet, which reorders packets.

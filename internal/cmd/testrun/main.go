@@ -215,6 +215,7 @@ func (r runner) command(args []string) *exec.Cmd {
 		env = append(env, testenv.Variable+"=off", "CI=") // with CI set, some tests fail where they would skip
 	}
 	cmd := exec.Command("go", append(flags, args...)...)
-	cmd.Env, cmd.Stderr = env, os.Stderr
+	cmd.Env = env
+	cmd.Stderr = os.Stderr
 	return cmd
 }

@@ -94,8 +94,10 @@ func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 // flush writes the unwritten first entry or repeat count of an action. It returns false if the write fails.
 func (a *aggregator[T]) flush(action *trackedAction[T]) bool {
 	a.mu.Lock()
-	repeats, firstUnwritten := action.repeats, action.firstUnwritten
-	action.repeats, action.firstUnwritten = 0, false
+	repeats := action.repeats
+	firstUnwritten := action.firstUnwritten
+	action.repeats = 0
+	action.firstUnwritten = false
 	a.mu.Unlock()
 	if !firstUnwritten && repeats == 0 {
 		return true

@@ -95,7 +95,8 @@ func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
 		}
 		n++
 		if oldest == "" || challenge.until.Before(until) {
-			oldest, until = k, challenge.until
+			oldest = k
+			until = challenge.until
 		}
 	}
 	if n >= maxChallengesPerClient {

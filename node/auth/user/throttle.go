@@ -121,7 +121,8 @@ func countFailure[K comparable](
 	if now.Sub(t.last) > time.Duration(max(lockoutMinutes, 1))*time.Minute {
 		t.count = 0
 	}
-	t.count, t.last = t.count+1, now
+	t.count = t.count + 1
+	t.last = now
 	if t.count < maxFailures {
 		return maxFailures - t.count, time.Time{}
 	}
@@ -135,7 +136,8 @@ func dropOldest[K comparable](m map[K]*failureCount) {
 	var at time.Time
 	for k, t := range m {
 		if at.IsZero() || t.last.Before(at) {
-			oldest, at = k, t.last
+			oldest = k
+			at = t.last
 		}
 	}
 	delete(m, oldest)

@@ -159,7 +159,8 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	}
 	c := s.top.Client()
 	device := response.Device{Text: firewallProfile}
-	device.ID, device.Address = "边界防火墙", "http://"+addr
+	device.ID = "边界防火墙"
+	device.Address = "http://" + addr
 	if _, err := responsemod.SetDevice(ctx, c, device); err != nil {
 		return err
 	}

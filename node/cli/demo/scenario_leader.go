@@ -124,7 +124,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			if err != nil {
 				return false, err
 			}
-			siteStreams, s.balanced = nil, 0
+			siteStreams = nil
+			s.balanced = 0
 			for _, stream := range b.Streams {
 				if stream.Produced != stream.Delivered+stream.Pending {
 					return false, fmt.Errorf(

@@ -157,7 +157,8 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 			if ids[r.ID] || places[p] {
 				diff.duplicated++
 			}
-			ids[r.ID], places[p] = true, true
+			ids[r.ID] = true
+			places[p] = true
 			if i > 0 && !inCounty[r.ID] {
 				diff.unexpected++
 			}

@@ -111,7 +111,8 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 		saved.add(c)
 	}
 	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
-	saved.Index, saved.Versions = index, versions
+	saved.Index = index
+	saved.Versions = versions
 	if changed {
 		return errors.Join(err, saveJSON(e.path(fileStateFile), saved))
 	}

@@ -97,7 +97,8 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	if g.Title == "" {
 		return g, fmt.Errorf("%w: %q at %s", ErrUnknown, name, site)
 	}
-	g.Hours, g.Uses = all.Hours[:], all.Uses
+	g.Hours = all.Hours[:]
+	g.Uses = all.Uses
 	slices.SortStableFunc(g.Uses, func(x, y business.Use) int { return cmp.Compare(y.Rows, x.Rows) })
 	return g, nil
 }

@@ -82,7 +82,8 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 			r.Why = ""
 			r.Ended = time.Now()
 		default:
-			r.State, r.Why = Running, ""
+			r.State = Running
+			r.Why = ""
 		}
 	}
 	if r == before {

@@ -117,7 +117,8 @@ func (g grader) grade(a Asset) Asset {
 		a.Grade = a.Correction.Grade
 	} else if a.Rows >= g.scheme.Bulk && personalGrade == a.Grade && personalGrade > dataclass.Public &&
 		personalGrade < dataclass.HighlySensitive {
-		a.Grade, a.Bulk = a.Grade+1, true
+		a.Grade = a.Grade + 1
+		a.Bulk = true
 	}
 	return a
 }

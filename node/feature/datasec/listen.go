@@ -82,7 +82,8 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	for range len(l.tap.Calls()) {
 		l.handleCall(<-l.tap.Calls())
 	}
-	l.tap, l.targets = tap, targets
+	l.tap = tap
+	l.targets = targets
 	return changed
 }
 
@@ -170,7 +171,8 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 			})
 			changed = true
 		} else if now.Sub(f.Seen) > refreshInterval {
-			f.Seen, changed = now, true
+			f.Seen = now
+			changed = true
 		}
 	}
 	for _, label := range verdict.Labels {

@@ -226,10 +226,12 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	if a.Unread != "" {
 		s.Unread.Add(1)
 		if old := s.stored(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
-			a.Fields, a.Rows = old.Fields, old.Rows
+			a.Fields = old.Fields
+			a.Rows = old.Rows
 		}
 	}
-	s.pending[a.ID], s.seen[a.ID] = a, true
+	s.pending[a.ID] = a
+	s.seen[a.ID] = true
 }
 
 // displayName decodes a file name and masks personal numbers, which file names often contain.

@@ -97,7 +97,8 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 			r.Shed.Add(1)
 		}
 		tally.merge(se.tally())
-		tallies[key], se.counted = tally, true
+		tallies[key] = tally
+		se.counted = true
 		if se.alertedAction != se.Action {
 			alerts = append(alerts, se.alert())
 			se.alertedAction = se.Action
@@ -156,13 +157,15 @@ type Source struct {
 
 func (s *Source) merge(other Source) {
 	if s.Connections == 0 || other.First.Before(s.First) {
-		s.Address, s.First = other.Address, other.First
+		s.Address = other.Address
+		s.First = other.First
 	}
 	if other.Last.After(s.Last) {
 		s.Last = other.Last
 	}
 	if other.Action.Rank() > s.Action.Rank() || other.Action == s.Action && s.Summary == "" {
-		s.Action, s.Summary = other.Action, other.Summary
+		s.Action = other.Action
+		s.Summary = other.Summary
 	}
 	s.Connections, s.Honeypots, s.Logins = s.Connections+other.Connections, mergeSamples(s.Honeypots, other.Honeypots),
 		mergeSamples(s.Logins, other.Logins)

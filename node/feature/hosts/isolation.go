@@ -95,7 +95,8 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 		if m.Hold != holdExclusive && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
-			m.Hold, m.Isolation = holdExclusive, i
+			m.Hold = holdExclusive
+			m.Isolation = i
 		}
 	})
 }

@@ -177,7 +177,8 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		answer.Baseline = &d.own.Text
 	}
 	if o := d.orderFor(m, s); o != nil {
-		o.Host, o.Nonce = m.ID, r.Nonce
+		o.Host = m.ID
+		o.Nonce = r.Nonce
 		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
 		if err != nil {
 			return err

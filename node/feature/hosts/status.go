@@ -101,7 +101,8 @@ func (svc *Service) processReport(
 	defer svc.mu.Unlock()
 	svc.status[m.ID] = s
 	if needsSave {
-		s.Written, svc.unsaved[m.ID] = now, s
+		s.Written = now
+		svc.unsaved[m.ID] = s
 		svc.wake()
 	}
 	return s, nil

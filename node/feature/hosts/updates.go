@@ -235,7 +235,8 @@ func (svc *Service) Withdraw(ctx context.Context, id string) error {
 }
 
 func (svc *Service) setUpdateState(ctx context.Context, u Update, state, reason string) error {
-	u.State, u.Why = state, reason
+	u.State = state
+	u.Why = reason
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "make "+state, svc.updates.Put(&u))
 }
 

@@ -174,7 +174,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 
 // applyRule puts a new order under a rule of the plan. A dry run needs no approval.
 func (o *Order) applyRule(a plan.Act) {
-	o.Rule, o.Dry = a.ID, o.Dry || a.Dry
+	o.Rule = a.ID
+	o.Dry = o.Dry || a.Dry
 	if !o.Dry {
 		for _, role := range a.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})

@@ -256,7 +256,10 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 	if err != nil || inForce && o.LastError == "" && (warning == "") == (o.Warning == "") {
 		return err
 	}
-	return w.save(ctx, o, func(o *Order) { o.LastError, o.Warning = "", warning })
+	return w.save(ctx, o, func(o *Order) {
+		o.LastError = ""
+		o.Warning = warning
+	})
 }
 
 func (w *worker) undo(ctx context.Context, o *Order) error {
@@ -276,7 +279,8 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 	return w.save(ctx, o, func(o *Order) {
 		o.end(Failed)
 		if !o.Began.IsZero() {
-			o.State, o.LastError = Ended, ""
+			o.State = Ended
+			o.LastError = ""
 		}
 	})
 }

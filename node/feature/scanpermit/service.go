@@ -84,7 +84,8 @@ func (s *Service) read() ([]grant, error) {
 	if err != nil || change == s.lastChange {
 		return s.grants, err
 	}
-	s.grants, s.lastChange = nil, change
+	s.grants = nil
+	s.lastChange = change
 	for _, p := range docs {
 		s.grants = append(s.grants, grant{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}

@@ -112,7 +112,8 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	}
 	for i := range list {
 		if s := &list[i]; s.Name == SourceUnconfirmed {
-			s.InlineClaims, s.AlertOnly = s.AlertOnly, nil
+			s.InlineClaims = s.AlertOnly
+			s.AlertOnly = nil
 		}
 	}
 	return list, nil

@@ -109,7 +109,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 			for _, e := range matched {
 				if sighting := found[e.Key]; e.InForce() && (sighting.Stored > 0 || len(found) < sightingsMax) {
 					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
-					entries[e.Key], found[e.Key] = e, sighting
+					entries[e.Key] = e
+					found[e.Key] = sighting
 				}
 			}
 		}); err != nil {

@@ -95,7 +95,8 @@ func (v *view) computeCounts() *Census {
 		}
 		// an unknown type counts as the last type
 		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)]
-		c.InForce, t.Count = c.InForce+1, t.Count+1
+		c.InForce = c.InForce + 1
+		t.Count = t.Count + 1
 		for i := range voices {
 			if !slices.Contains(t.Sources, voices[i].Source) {
 				t.Sources = append(t.Sources, voices[i].Source)

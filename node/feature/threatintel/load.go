@@ -152,7 +152,8 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 
 // loadTables loads the parts of s, reusing those that before already has in memory.
 func (svc *Service) loadTables(s, before *source, freeBytes int) error {
-	s.tables, s.list = nil, nil
+	s.tables = nil
+	s.list = nil
 	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, before.Parts) {
 		return errors.New("a part is missing")
 	}

@@ -41,7 +41,8 @@ func (svc *Service) LookupAll(values []string) []Finding {
 	seeker := svc.view.Load().seekerForAll(func(e *Entry) { f.Entries = append(f.Entries, *e) })
 	for i, value := range values {
 		f = &findings[i]
-		f.Value, f.Entries = value, []Entry{}
+		f.Value = value
+		f.Entries = []Entry{}
 		if c, err := parseValueOrKey("", value); err != nil {
 			f.Error = err.Error()
 		} else {

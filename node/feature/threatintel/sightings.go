@@ -38,7 +38,8 @@ func (s *Sighting) add(sighting Sighting) {
 		s.First = sighting.First
 	}
 	if sighting.Last.After(s.Last) {
-		s.Last, s.Site = sighting.Last, sighting.Site
+		s.Last = sighting.Last
+		s.Site = sighting.Site
 	}
 	s.Hits = s.Hits + sighting.Hits
 	s.Today = s.Today + sighting.Today
@@ -125,7 +126,8 @@ func (s *sightings) updateIndex(at sightingKey, sighting nodeSighting) {
 		s.byKey[sighting.Key] = map[sightingKey]nodeSighting{}
 	}
 	sighting.Site = at.origin.String()
-	s.byKey[sighting.Key][at], s.keys[at] = sighting, sighting.Key
+	s.byKey[sighting.Key][at] = sighting
+	s.keys[at] = sighting.Key
 }
 
 func (s *sightings) hit(e *Entry, at time.Time) {

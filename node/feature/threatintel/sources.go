@@ -114,7 +114,8 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 		if err := s.check(); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
-		doc.Source, doc.LastAttempt = s, time.Time{}
+		doc.Source = s
+		doc.LastAttempt = time.Time{}
 		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust),
 			svc.sources.Put(&doc))
 	})

@@ -95,7 +95,8 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	kind := KindFile
 	switch in.As {
 	case KindWarnings:
-		d.list, kind = in.Content, KindWarnings
+		d.list = in.Content
+		kind = KindWarnings
 	case "":
 		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
 			return feed.ReadFile(bytes.NewReader(in.Content), all, in.Columns)
@@ -176,7 +177,8 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		err = w.writeClaims()
 	case d.complete:
 		// This node lacks some of the old parts, but a complete delivery can start from an empty source.
-		w.sourceIndex, w.old = -1, &source{}
+		w.sourceIndex = -1
+		w.old = &source{}
 		err = w.writeClaims()
 	default:
 		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged,
@@ -192,7 +194,8 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		doc.Parts, doc.PreviousParts = w.written, doc.Parts
 	}
 	brief := u
-	brief.Faults, brief.Table = nil, nil
+	brief.Faults = nil
+	brief.Table = nil
 	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
 	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.Last = w.now, w.now, "", &brief
 	return u, svc.commit(ctx, "intelligence source "+doc.Name,

@@ -272,7 +272,8 @@ func (s *source) apply(settings UpdateSettings) {
 		s.AtOnce = *settings.AtOnce
 	}
 	if settings.Rollout != nil {
-		s.Rollout, s.AtOnce = settings.Rollout, false
+		s.Rollout = settings.Rollout
+		s.AtOnce = false
 	}
 	old := s.Endpoint
 	if settings.DefaultURL {

@@ -81,7 +81,8 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	if err := svc.rebuild(func(t *tracking) {
 		// a source still reports it, so any verdict but Fixed reopens it
 		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 {
-			t.Fixed, t.Ticket = 0, ""
+			t.Fixed = 0
+			t.Ticket = ""
 		}
 	}, row.Host); err != nil {
 		return row, err

@@ -171,7 +171,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 			mask := ranked.facetMask()
 			byFacetMask[mask]++
 			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
-				out.Total, hostGroup.Hosts = out.Total+1, 1
+				out.Total = out.Total + 1
+				hostGroup.Hosts = 1
 				hostGroup.Levels[ranked.level-1]++
 				top.offer(&ranked)
 			}

@@ -208,7 +208,8 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 // reopens a vulnerability.
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	if time.Until(st.At) > 0 { // written with a clock that was ahead, which must not block all later reports
-		st.At, st.Covered = update.At, time.Time{}
+		st.At = update.At
+		st.Covered = time.Time{}
 		for i := range st.Findings {
 			st.Findings[i].Seen = clampTime(st.Findings[i].Seen, update.At)
 		}

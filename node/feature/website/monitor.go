@@ -63,14 +63,16 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 		return
 	}
 	e := *policies.entries[mo.key]
-	mo.policies, e.document = policies, ""
+	mo.policies = policies
+	e.document = ""
 	if reflect.DeepEqual(e, mo.Entry) {
 		return
 	}
 	// A new URL starts from scratch. Any other change reruns the checks, and a requested recheck also repeats the
 	// vulnerability scan.
 	if e.URL != mo.Entry.URL {
-		mo.Sighting, mo.digest = Sighting{}, 0
+		mo.Sighting = Sighting{}
+		mo.digest = 0
 	} else if mo.markUrgent(); e.Asked != mo.Entry.Asked {
 		mo.NextCheckup = time.Time{}
 		mo.scanConsideredAt = time.Time{}

@@ -130,7 +130,8 @@ func (w *Watcher) entries() map[Key]*Entry {
 		var newest time.Time
 		for site, s := range from {
 			if w.Tree.Above(w.Site, key.Owner) && w.Tree.Contains(key.Owner, site) && s.At.After(newest) {
-				all[key], newest = &s.Entry, s.At
+				all[key] = &s.Entry
+				newest = s.At
 			}
 		}
 	}

@@ -195,7 +195,8 @@ func (s *policySet) add(doc policy.Document) error {
 		if s.entries[key] != nil {
 			return fmt.Errorf("%s has entered the website %s twice", issuer, e.ID)
 		}
-		s.entries[key], e.document = &e, doc.Name
+		s.entries[key] = &e
+		e.document = doc.Name
 		if len(e.From) == 0 {
 			e.From = []identity.Site{issuer}
 		}

@@ -50,7 +50,8 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 				e.Accepted = d.Websites[i].Accepted
 				d.Websites[i] = e
 			} else {
-				e.Asked, e.Accepted = 0, nil
+				e.Asked = 0
+				e.Accepted = nil
 				d.Websites = append(d.Websites, e)
 			}
 		}

@@ -95,7 +95,8 @@ func (p *pdfRenderer) paragraph(text string, s style) {
 		}
 		p.ensureSpace(s.leading)
 		p.line(line, s.indent, p.y, areaWidth-s.indent, s)
-		p.y, s.indent = p.y+s.leading, 0
+		p.y = p.y + s.leading
+		s.indent = 0
 	}
 }
 

@@ -256,7 +256,8 @@ func (m *Masker) Event(e *event.Event) {
 	// fields[i:end] are the values of one field. Changes are applied afterwards, because they alter the field list.
 	for i := 0; i < len(fields); {
 		name, end := fields[i].Name(), e.End(i)
-		fieldChange, same := change{name: name}, true
+		fieldChange := change{name: name}
+		same := true
 		for j := i; j < end; j++ {
 			old := e.Raw(&fields[j])
 			if old == nil && (m.transforms.forField(name) != nil || !name.Known()) {

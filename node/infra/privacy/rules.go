@@ -183,7 +183,8 @@ func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
 	for _, address := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
 			if transformFor := out.fields[address]; transformFor != nil && !out.drop[role] {
-				out.fields[role], out.drop[role] = transformFor, out.drop[address]
+				out.fields[role] = transformFor
+				out.drop[role] = out.drop[address]
 			}
 		}
 	}

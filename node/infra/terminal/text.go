@@ -138,10 +138,12 @@ func NewTable(header ...string) *Table {
 	t := &Table{right: map[int]bool{}, shrinkColumn: -1}
 	for i, h := range header {
 		if s, ok := strings.CutSuffix(h, ">"); ok {
-			h, t.right[i] = s, true
+			h = s
+			t.right[i] = true
 		}
 		if s, ok := strings.CutSuffix(h, "…"); ok {
-			h, t.shrinkColumn = s, i
+			h = s
+			t.shrinkColumn = i
 		}
 		t.header = append(t.header, h)
 	}

@@ -33,7 +33,8 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 		case xml.StartElement:
 			inCode = t.Name.Local == "TextCode"
 			if inCode {
-				code, text = t, text[:0]
+				code = t
+				text = text[:0]
 			} else if t.Name.Local == "TextObject" {
 				object = t
 			}

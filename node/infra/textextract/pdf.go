@@ -140,7 +140,8 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) &&
 			max(number(3), number(4)) >= scanpage.SideMin &&
 			(!seen[f[10]] || len(f) == 15) {
-			needsOCR[page-1], seen[f[10]] = true, true
+			needsOCR[page-1] = true
+			seen[f[10]] = true
 		}
 	}
 	return err

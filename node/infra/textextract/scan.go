@@ -72,7 +72,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 				return errTooManyScans
 			}
 			r, err := recognise(ctx, scanpage.Page{Image: data})
-			best, firstErr = []ocrResult{r}, err
+			best = []ocrResult{r}
+			firstErr = err
 			break
 		}
 		firstErr = err

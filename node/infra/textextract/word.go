@@ -41,7 +41,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(main, docCharacters)
 	var text textBuilder
 	for i := range max(count, 0) {
-		at, charBytes := u32(pieceTable, 4*(count+1)+8*i+2), 2
+		at := u32(pieceTable, 4*(count+1)+8*i+2)
+		charBytes := 2
 		// The piece has one byte per character, and its offset is stored doubled.
 		if at&oneByteFlag != 0 {
 			at, charBytes = at&^oneByteFlag/2, 1

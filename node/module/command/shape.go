@@ -184,13 +184,15 @@ func (s *shaper) flushArrayElements() error {
 	for _, row := range s.buffered {
 		before := ",\n"
 		if !s.arrayOpen {
-			before, s.arrayOpen = "[\n", true
+			before = "[\n"
+			s.arrayOpen = true
 		}
 		if _, err := s.out.Write(append([]byte(before), row...)); err != nil {
 			return err
 		}
 	}
-	s.buffered, s.bufferedBytes = nil, 0
+	s.buffered = nil
+	s.bufferedBytes = 0
 	return nil
 }
 

@@ -53,7 +53,8 @@ func (f *Flags) applyFormat() {
 	if f.format != "" {
 		*f.JSON = f.format != FormatTable
 	}
-	s.json, s.shaper = *f.JSON, nil
+	s.json = *f.JSON
+	s.shaper = nil
 	if s.json && f.format != "" {
 		s.shaper = &shaper{
 			out:      terminal.Unwrap(f.Env.Stdout),

@@ -175,7 +175,8 @@ func (m *Mirror) setPosition(at records.Position, generation uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.position != at || m.generation != generation {
-		m.position, m.generation = at, generation
+		m.position = at
+		m.generation = generation
 		close(m.advanced)
 		m.advanced = make(chan struct{})
 	}

@@ -118,7 +118,10 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 		}
 	}
 	return func(context.Context) (int, error) {
-		return len(scenario.On(list)), s.rebuild(func() { s.issued, s.loaded = list, true })
+		return len(scenario.On(list)), s.rebuild(func() {
+			s.issued = list
+			s.loaded = true
+		})
 	}, refused
 }
 
@@ -160,7 +163,8 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			model, taken = m, d.Key
+			model = m
+			taken = d.Key
 		}
 	}
 	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused

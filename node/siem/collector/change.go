@@ -81,7 +81,8 @@ func (c *Collector) startLocked(in *input) {
 	}
 	ctx, cancel := context.WithCancel(r.ctx)
 	ended := make(chan struct{})
-	in.cancel, in.ended = cancel, ended
+	in.cancel = cancel
+	in.ended = ended
 	r.tasks.Go(func() {
 		defer close(ended)
 		defer cancel()

@@ -124,7 +124,8 @@ func (in *input) clearFailure() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.state == StateFailed {
-		in.state, in.err = StateRunning, nil
+		in.state = StateRunning
+		in.err = nil
 	}
 }
 
@@ -153,7 +154,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	s := in.senders[name]
 	if s == nil && len(in.senders) >= cmp.Or(in.c.cfg.SendersMax, sendersMax) {
 		in.c.senderOverflows.Add(1)
-		name, addr = overflowSender, netip.Addr{}
+		name = overflowSender
+		addr = netip.Addr{}
 		s = in.senders[name]
 	}
 	if s == nil {

@@ -132,7 +132,8 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 		if pending.batch == 0 {
 			continue
 		}
-		wrote, w.pending[i] = true, pendingBatch{}
+		wrote = true
+		w.pending[i] = pendingBatch{}
 		if err := d.flushPending(pending); err != nil {
 			return err
 		}

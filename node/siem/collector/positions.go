@@ -127,13 +127,15 @@ func (c *Collector) expirePositions(now time.Time) {
 	for name, o := range c.owners.byInput {
 		if c.inputByName(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
 			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
-			o.Removed, o.Checked = 0, time.Time{}
+			o.Removed = 0
+			o.Checked = time.Time{}
 			continue
 		}
 		if !o.Checked.IsZero() {
 			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
-		o.Checked, c.owners.changed = now, true
+		o.Checked = now
+		c.owners.changed = true
 		if o.Removed < c.cfg.PositionsKept {
 			continue
 		}

@@ -63,7 +63,8 @@ func (l *layeredSet[File, Set]) SetBuiltin(files []File) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !reflect.DeepEqual(files, l.builtin) {
-		l.builtin, l.changes = files, l.changes+1
+		l.builtin = files
+		l.changes = l.changes + 1
 		l.recompile()
 	}
 }
@@ -73,7 +74,8 @@ func (l *layeredSet[File, Set]) SetOverrides(list []override.Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !slices.EqualFunc(list, l.Overrides, func(a, b override.Change) bool { return a.String() == b.String() }) {
-		l.Overrides, l.changes = list, l.changes+1
+		l.Overrides = list
+		l.changes = l.changes + 1
 		l.recompile()
 	}
 }

@@ -150,7 +150,8 @@ func (e *Enforcer) endOutageLocked() {
 	gap := e.outage.Gap
 	hadBlocks := e.outage.hadBlocks
 	gap.Until = e.cfg.Now()
-	e.outage, e.since = nil, gap.Until
+	e.outage = nil
+	e.since = gap.Until
 	if !hadBlocks {
 		return
 	}
@@ -216,7 +217,8 @@ func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
 	w.ended = time.Now()
 	e.written, e.lastIntact = w, e.cfg.Now()
 	if rebuild {
-		e.tablePackets, e.tableBytes = 0, 0
+		e.tablePackets = 0
+		e.tableBytes = 0
 	}
 	return nil
 }

@@ -43,7 +43,8 @@ func (r *Reader) SearchCopies(
 			continue
 		}
 		if through := heldThrough(held, stream.Lane); stream.Ends.Last() > through {
-			matched[stream.Origin], searchAfter[stream.Lane] = 0, through
+			matched[stream.Origin] = 0
+			searchAfter[stream.Lane] = through
 		}
 	}
 	if err != nil || len(searchAfter) == 0 {

@@ -72,7 +72,8 @@ func newMatcher(expr string, since, until time.Time, origin string) (matcher, er
 	if err != nil {
 		return matcher{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
 	}
-	m.since, m.until = since, until
+	m.since = since
+	m.until = until
 	if origin != "" {
 		m.origin, err = identity.ParseSite(origin)
 		if err != nil {
@@ -337,7 +338,8 @@ func (r *Reader) search(
 	if err != nil {
 		return 0, err
 	}
-	m.since, m.until = q.Since, q.Until
+	m.since = q.Since
+	m.until = q.Until
 	seen := 0
 	w := r.walk(cursor{}, true)
 	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },

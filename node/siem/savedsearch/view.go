@@ -33,7 +33,8 @@ func (svc *Service) List(owner uint32) ([]Search, error) {
 			if err != nil {
 				return fmt.Errorf("read the saved search %s: %w", s.ID, err)
 			}
-			s.Name, s.Body = c.Name, c.Body
+			s.Name = c.Name
+			s.Body = c.Body
 			out = append(out, s)
 			return nil
 		})

@@ -60,7 +60,8 @@ func (s *Sensor) start(src *supervisedSource) bool {
 	}
 	ctx, cancel := context.WithCancel(s.running.ctx)
 	ended := make(chan struct{})
-	src.cancel, src.ended = cancel, ended
+	src.cancel = cancel
+	src.ended = ended
 	s.running.all.Go(func() {
 		defer close(ended)
 		defer cancel()

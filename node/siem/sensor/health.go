@@ -127,10 +127,12 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 // oldest sample. If sample is true, total is also kept as a sample.
 func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, sample bool) {
 	if packets != h.packets {
-		h.packets, h.LastPacket = packets, now
+		h.packets = packets
+		h.LastPacket = now
 	}
 	if tcp != h.tcp {
-		h.tcp, h.LastTCP = tcp, now
+		h.tcp = tcp
+		h.LastTCP = now
 	}
 	if sample {
 		h.samples = append(h.samples[max(0, len(h.samples)-healthSamples):], total)
@@ -153,7 +155,8 @@ func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 	// changed settings restart the counters
 	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped ||
 		total.Evictions < h.loss.Evictions {
-		h.losses, total.DropSteps = []Loss{{}}, 0
+		h.losses = []Loss{{}}
+		total.DropSteps = 0
 	}
 	if sample {
 		if total.Dropped > h.losses[len(h.losses)-1].Dropped {

@@ -305,7 +305,8 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 	}
 	out := newAlertSink(ctx, s, job)
 	if supervised.Path != "" && supervised.Speed <= 0 {
-		out.replayed, out.grouped = supervised.Name, true
+		out.replayed = supervised.Name
+		out.grouped = true
 	}
 	supervised.set("running", nil, out, runs)
 	defer out.flush()

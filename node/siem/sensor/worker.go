@@ -183,20 +183,24 @@ type annotator struct {
 
 // Packet implements pipeline.Inspector.
 func (an *annotator) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	an.flow, an.p = f, p
+	an.flow = f
+	an.p = p
 	an.detector.Packet(p, f, dir)
-	an.flow, an.p = nil, nil
+	an.flow = nil
+	an.p = nil
 }
 
 // Stream implements pipeline.Inspector.
 func (an *annotator) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
-	an.flow, an.p = f, p
+	an.flow = f
+	an.p = p
 	an.detector.Stream(p, f, dir, c)
 }
 
 // Transaction implements pipeline.Inspector.
 func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	an.flow, an.p = f, p
+	an.flow = f
+	an.p = p
 	if len(an.waiting) > 0 && dir == flow.ToClient {
 		an.applyResponse(f, tx)
 	}
@@ -205,7 +209,8 @@ func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 
 // FlowEnd implements pipeline.Inspector.
 func (an *annotator) FlowEnd(f *flow.Flow) {
-	an.flow, an.p = f, nil
+	an.flow = f
+	an.p = nil
 	an.detector.FlowEnd(f)
 	if len(an.waiting) > 0 {
 		an.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })

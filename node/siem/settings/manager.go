@@ -61,7 +61,8 @@ func (m *Manager) Attach(hooks Hooks) error {
 	next := m.buildState(previous.file, previous.stored)
 	// Start from a state without sources and inputs, so that apply adds all of them.
 	empty := *next
-	empty.sources, empty.inputs = nil, nil
+	empty.sources = nil
+	empty.inputs = nil
 	m.current.Store(&empty)
 	m.apply(context.Background(), next, "")
 	for _, it := range slices.Concat(next.sources, next.inputs) {
@@ -291,7 +292,8 @@ func (m *Manager) Setup(accounts, notified bool) api.Setup {
 		if !step.done {
 			state = "skipped"
 			if !slices.Contains(current.stored.Skipped, step.id) {
-				state, out.Complete = "open", false
+				state = "open"
+				out.Complete = false
 			}
 		}
 		out.Steps = append(out.Steps, api.SetupStep{ID: step.id, State: state})

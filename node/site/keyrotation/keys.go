@@ -151,7 +151,8 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		shared.Chain, shared.Drawn = nil, now
+		shared.Chain = nil
+		shared.Drawn = now
 		if isTop {
 			shared.Chain, err = cred.SuccessorRoots(secrets.SiteKey.Public(), now)
 			if err != nil {
@@ -284,7 +285,8 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	if err != nil {
 		return fmt.Errorf("adopting generation %d of the site's keys: %w", shared.Number, err)
 	}
-	m.siteKey, m.adopted = siteKey, shared.Number
+	m.siteKey = siteKey
+	m.adopted = shared.Number
 	if renewed {
 		m.cfg.Logger.Info("the site has a new key, and this node has a certificate signed by it",
 			"number", shared.Number)

@@ -281,6 +281,7 @@ func (d *delivery) flush(ctx context.Context) error {
 	if len(answers) != 1 || answers[0].Verdict == journal.Early {
 		return fmt.Errorf("the ledger did not accept batch %d", formed.Number)
 	}
-	d.batch, d.size = nil, 0
+	d.batch = nil
+	d.size = 0
 	return nil
 }

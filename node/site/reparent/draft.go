@@ -108,20 +108,23 @@ func (d *draft) advance() (progressed bool) {
 		// parent reports a new key.
 		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned &&
 			!bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
-			p.Key, p.Retired = key, false
+			p.Key = key
+			p.Retired = false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
 		}
 		switch {
 		// The site has connected to its next parent, so the handover begins.
 		case p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next) && d.reportFrom(site, p.Next).Live:
-			p.Former, progressed = p.Parent, true
+			p.Former = p.Parent
+			progressed = true
 			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
 		// Both parents know of the move, and the former one has forwarded all of the site's records.
 		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
 			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
-			p.Former, progressed = "", true
+			p.Former = ""
+			progressed = true
 		}
 		d.Places[site] = p
 	}

@@ -118,7 +118,8 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 			return wire.Refuse(wire.CodeMalformed,
 				"a key is %d hex digits, as fengsui topology show --json prints it at %s", 2*wire.DigestBytes, o.Site)
 		}
-		p.Key, p.Pinned = key, true
+		p.Key = key
+		p.Pinned = true
 	}
 	if o.To != p.Parent {
 		if err := d.checkCanBeParent(o.To, o.Site, p); err != nil {
@@ -132,7 +133,8 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		d.notef("%s is below %s, by force", o.Site, o.To)
 	case o.To == p.Parent && p.Next != "":
 		d.notef("%s stays below %s", o.Site, o.To)
-		p.Next, p.Pinned = "", false
+		p.Next = ""
+		p.Pinned = false
 	case o.To == p.Parent || o.To == p.Next && o.Key == "": // a repeated order
 	case p.Former != "" && p.Former != o.To:
 		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former,
@@ -156,7 +158,8 @@ func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 	if p.Backup != o.To || !o.Direct {
 		d.notef("the backup parent of %s is %s", o.Site, cmp.Or(o.To, "none"))
 	}
-	p.Backup, p.Direct = o.To, o.Direct
+	p.Backup = o.To
+	p.Direct = o.Direct
 	if o.Direct {
 		d.notef("%s may report directly", o.Site)
 	}
@@ -185,7 +188,8 @@ func (d *draft) removeReferences(o topology.Order) {
 			p.Backup = ""
 		}
 		if p.Next == o.Site {
-			p.Next, p.Pinned = "", false
+			p.Next = ""
+			p.Pinned = false
 		}
 		if p.Former == o.Site && (o.Force || o.Verb == topology.Retire) {
 			p.Former = ""

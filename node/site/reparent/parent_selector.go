@@ -125,5 +125,6 @@ func (p *ParentSelector) selectFirstAvailable(ctx context.Context, ways []topolo
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.chosen, p.moveError = site, moveError
+	p.chosen = site
+	p.moveError = moveError
 }

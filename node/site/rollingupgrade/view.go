@@ -67,7 +67,8 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 			if json.Unmarshal(body, &decoded) != nil {
 				continue
 			}
-			o.Order, o.after = decoded.Order, decoded.After
+			o.Order = decoded.Order
+			o.after = decoded.After
 			if wanted(o) {
 				found = append(found, o)
 			}

@@ -51,7 +51,8 @@ func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 		return keyOf(a) == keyOf(b)
 	})
 	if p.sent == nil || now.Sub(p.sentAt) >= statsInterval || !same && p.changes.AllowN(now, 1) {
-		p.sent, p.sentAt = next, now
+		p.sent = next
+		p.sentAt = now
 	}
 	return p.sent
 }

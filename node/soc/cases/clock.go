@@ -56,7 +56,8 @@ func (c *caseState) clocks() []clock {
 			if !missed && !neverMade {
 				continue
 			}
-			k.State, k.Past = Overdue, true
+			k.State = Overdue
+			k.Past = true
 		}
 		list = append(list, k)
 	}
@@ -154,7 +155,8 @@ func (c *caseState) evaluateMet(clock *Clock, by *event) {
 	case clock.Due.IsZero() || clock.May:
 		clock.State = OnTime
 	case over > tolerance:
-		clock.State, clock.LateBy = Late, over
+		clock.State = Late
+		clock.LateBy = over
 	case clock.Received.After(clock.Due.Add(tolerance)):
 		clock.State = Delayed
 		clock.LateBy = clock.Received.Sub(clock.Due)

@@ -96,7 +96,8 @@ func (c *caseState) eventTime(given time.Time) time.Time {
 	// The result is moved forward to the last known event within slack after it.
 	at, slack := given, time.Duration(0)
 	if given.IsZero() || given.After(c.now) {
-		at, slack = c.now, clockSlack
+		at = c.now
+		slack = clockSlack
 	} else if given.Equal(given.Truncate(time.Minute)) {
 		slack = time.Minute
 	}
@@ -230,7 +231,8 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	case Signed:
 		e.At = c.eventTime(time.Time{})
 		if approval := c.byID[e.Attrs["event"]]; approval != nil {
-			e.By, e.Stated = approval.By, ""
+			e.By = approval.By
+			e.Stated = ""
 		}
 	case extended:
 		for _, k := range c.view.Clocks {

@@ -191,7 +191,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		}
 	}
 	a.Body = nil
-	ev.act, ev.Unmasked = a, nil
+	ev.act = a
+	ev.Unmasked = nil
 	return ev, nil
 }
 

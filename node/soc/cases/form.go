@@ -374,7 +374,8 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		r.Version = old.Version
 		r.Changed = old.Changed
 		if !slices.Equal(old.Fields, r.Fields) {
-			r.Version, r.Changed = old.Version+1, nil
+			r.Version = old.Version + 1
+			r.Changed = nil
 			for i, field := range old.Fields {
 				if field != r.Fields[i] {
 					r.Changed = append(r.Changed, field.Name)

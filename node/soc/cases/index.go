@@ -78,7 +78,8 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 		}
 		if i.clock.needsRefresh(e.Clock) {
 			for _, entry := range i.entries {
-				entry.retryAt, i.stale[entry] = time.Time{}, true
+				entry.retryAt = time.Time{}
+				i.stale[entry] = true
 			}
 		}
 		for now := time.Now(); len(i.queue) > 0 && !i.queue[0].next.After(now); {
@@ -198,7 +199,8 @@ func (h dueHeap) Less(i, j int) bool { return h[i].next.Before(h[j].next) }
 
 func (h dueHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].heapIndex, h[j].heapIndex = i, j
+	h[i].heapIndex = i
+	h[j].heapIndex = j
 }
 
 func (h *dueHeap) Push(v any) {

@@ -262,7 +262,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 				switch {
 				case r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r):
 				case r.Unit.ID == "":
-					n.Duty, n.Leader = true, true
+					n.Duty = true
+					n.Leader = true
 				default:
 					n.Units = append(n.Units, r.Unit.ID)
 				}

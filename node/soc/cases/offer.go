@@ -49,7 +49,8 @@ func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
 	maps.Copy(placeholders, in.Attrs)
-	in.Attrs, in.Stated = placeholders, "-"
+	in.Attrs = placeholders
+	in.Stated = "-"
 	if oneOf("text", o.Ask...) {
 		in.Text = "-"
 	}
@@ -222,7 +223,8 @@ func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
 		out.Who = signed.Who
 		out.Signature = signed.Signature
 		if c.verify != nil && c.verify(c.documentToSign(e), signed.Signature) != nil {
-			out.Signature, out.Unsigned = nil, true
+			out.Signature = nil
+			out.Unsigned = true
 		}
 	} else if out.Unsigned = takesSignature(e.What); out.Unsigned {
 		out.Offer = c.offer(who, Entry{What: Signed, Attrs: map[string]string{"event": e.id()}})
@@ -287,7 +289,8 @@ func (c *caseState) showChain(who Caller, ch chain) Chain {
 		if ch.taken[i] == nil && i <= ch.next() {
 			in := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
 			if oneOf(in.What, informed, filed) { // the step's role is the receiver
-				in.By, in.To = "", []string{s.Who}
+				in.By = ""
+				in.To = []string{s.Who}
 			}
 			step.Offer = c.offer(who, in)
 		}

@@ -182,7 +182,8 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 	attrs := map[string]string{}
 	maps.Copy(attrs, in.Attrs)
 	if unit, ok := findUnit(e.Directory.Units(e.Log.Site), in.By); ok {
-		attrs["unit"], in.By = unit.ID, ""
+		attrs["unit"] = unit.ID
+		in.By = ""
 	}
 	in.What = Recorded
 	in.Attrs = attrs

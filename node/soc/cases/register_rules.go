@@ -195,7 +195,8 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 			Clause:  r.Clause,
 		}
 	}
-	e.Fields, e.Text = old.Fields, old.Text
+	e.Fields = old.Fields
+	e.Text = old.Text
 	delete(e.Attrs, "unit")
 	if old.Attrs["unit"] != "" {
 		e.setAttr("unit", old.Attrs["unit"])

@@ -148,7 +148,8 @@ func (b *jobBatch) add(c *caseState) int {
 				mark.Text = n.Title.ZH
 			}
 			marks.add(mark)
-			n.Key, n.Case = c.number+"/"+j.key, row
+			n.Key = c.number + "/" + j.key
+			n.Case = row
 			if n.Duty || len(n.Units)+len(n.People) > 0 {
 				b.notices = append(b.notices, *n)
 			}

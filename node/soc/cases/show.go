@@ -248,7 +248,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		// A delivery status is shown only if it is final and differs from the previous one.
 		if e.Reach != nil {
 			status := reachKey{e.Attrs["event"], e.Reach.State}
-			l.What, l.Text = reachTexts[status.state], ""
+			l.What = reachTexts[status.state]
+			l.Text = ""
 			if l.What == (Word{}) || status == lastStatus {
 				continue
 			}

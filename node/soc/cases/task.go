@@ -28,7 +28,8 @@ func (c *caseState) tasks(unit string) (list []task) {
 			n := strconv.Itoa(i + 1)
 			t := Task{ID: stepPrefix + n, Do: Word(s.Do), Owner: c.officeName(cmp.Or(s.By...)).ZH, Clause: p.Clause}
 			if s.Act != nil && !c.Drill {
-				t.Act, t.ResponseAction = s.Act.Do, s.Act
+				t.Act = s.Act.Do
+				t.ResponseAction = s.Act
 			}
 			list = append(list, task{Task: t, entry: Entry{What: plan.StepDone, Attrs: map[string]string{"step": n}}})
 		}

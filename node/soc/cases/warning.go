@@ -123,7 +123,8 @@ func (c *caseState) warningChains() []chain {
 	what := c.nextAnnouncement()
 	colour := c.nextColour()
 	if n := len(past); n > 0 && c.proposal() == nil {
-		what, past = past[n-1].What, past[:n-1]
+		what = past[n-1].What
+		past = past[:n-1]
 	}
 	// Only steps taken after the previous announcement count. The more severe of the old and new colours selects the
 	// chain.
@@ -386,7 +387,8 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	}
 	markConfirmed := func(i int, at time.Time, via string) {
 		if list[i].Confirmed.IsZero() {
-			list[i].Confirmed, list[i].Via = at, via
+			list[i].Confirmed = at
+			list[i].Via = via
 		}
 	}
 	units := c.directory.Units(c.here)

@@ -94,7 +94,8 @@ func (s *Service) File(
 		list = append(list, filing{End: true})
 	} else if units.Full || persons.Full || assets.Full {
 		// the removal history is incomplete, so the next call starts a new round
-		list, mark.Parent = nil, ""
+		list = nil
+		mark.Parent = ""
 	}
 	records := make([][]byte, len(list))
 	for i, f := range list {
@@ -130,7 +131,8 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 			}
 			list = append(list, filing{Asset: e})
 		case *Person:
-			e.Account, e.Logins = "", nil
+			e.Account = ""
+			e.Logins = nil
 			if e.Filed != "" {
 				list = append(list, filing{Person: e})
 				// An earlier version may have been filed, so the sites above must remove it.
@@ -166,7 +168,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 		entryKey = "person/"
 		f = filing{Round: f.Round, Person: f.Person}
 	case f.Asset != nil:
-		e, entryKey = f.Asset, "asset/"
+		e = f.Asset
+		entryKey = "asset/"
 		for _, detail := range f.Asset.optionalAttributes() {
 			if *detail == emptyAttributePlaceholder {
 				*detail = ""

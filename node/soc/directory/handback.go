@@ -140,7 +140,8 @@ func (l *List[E, P]) replayRemovals(
 			continue
 		}
 		if err = l.Remove(ctx, id); errors.Is(err, docstore.ErrInvalid) {
-			out.Rejected, err = out.Rejected+1, nil
+			out.Rejected = out.Rejected + 1
+			err = nil
 		} else if err == nil {
 			out.Changed++
 		}

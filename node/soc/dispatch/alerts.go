@@ -72,7 +72,8 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	w.alarms, w.lastPoll = alarms, now
+	w.alarms = alarms
+	w.lastPoll = now
 	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
 	}

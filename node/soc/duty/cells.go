@@ -295,7 +295,8 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 				return person.Title != rest[0] && p.view.UnitName(person.Unit) != rest[0]
 			})
 			if len(described) > 0 {
-				found, rest = described, rest[1:]
+				found = described
+				rest = rest[1:]
 			}
 		}
 		if len(found) > 1 {

@@ -179,7 +179,8 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)
 	}
 	if set := parseNamedWeekdays(dates); set != 0 && named == "" {
-		e.weekdays, dates = set, ""
+		e.weekdays = set
+		dates = ""
 	}
 	if dates == "" {
 		return "", nil

@@ -268,7 +268,8 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	switch {
 	// The delivery was never attempted and has been dropped in the meantime, so it keeps that state.
 	case dd.throttled && state != Waiting:
-		d.State, d.Error = state, ""
+		d.State = state
+		d.Error = ""
 	// The delivery stays Failed if it was dropped, has used all its attempts, or got a permanent error.
 	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
 	case !dd.resume.IsZero():

@@ -84,7 +84,8 @@ func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*
 		notice.State, notice.Answer, notice.Next = Confirmed, &a, time.Time{}
 		for _, d := range notice.deliveries {
 			if d.State == Waiting {
-				d.State, d.At = Dropped, a.At
+				d.State = Dropped
+				d.At = a.At
 			}
 		}
 		return true

@@ -197,7 +197,8 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
 				continue
 			case !m.Confirm:
-				n.State, n.Rounds = Notified, p.rounds[:1]
+				n.State = Notified
+				n.Rounds = p.rounds[:1]
 				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool {
 					return notified[r]
 				})

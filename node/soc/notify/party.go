@@ -131,7 +131,8 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 func (s *snapshot) startNextRound(n *Notice) {
 	i := slices.IndexFunc(n.Rounds, func(r Round) bool { return r.At.IsZero() })
 	if i < 0 {
-		n.State, n.Next = Unanswered, time.Time{}
+		n.State = Unanswered
+		n.Next = time.Time{}
 		return
 	}
 	r, sendAt := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)

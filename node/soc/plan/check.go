@@ -83,7 +83,8 @@ func (r *reader) checkTables() {
 		found := false
 		for _, t := range r.plan.Levels.Tables {
 			if row := t.Row(func(c Cond) bool { return c.Holds(given[c.Key]) }); row != nil {
-				used[row.at], found = true, true
+				used[row.at] = true
+				found = true
 			}
 		}
 		if !found && gap == "" {

@@ -145,9 +145,11 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	case *ast.NullNode:
 		n.isScalar = true
 	case *ast.StringNode:
-		n.isScalar, n.text = true, v.Value
+		n.isScalar = true
+		n.text = v.Value
 	case *ast.LiteralNode:
-		n.isScalar, n.text = true, v.Value.Value
+		n.isScalar = true
+		n.text = v.Value.Value
 	case *ast.BoolNode, *ast.IntegerNode, *ast.FloatNode:
 		n.isScalar, n.text = true, from.GetToken().Value
 	default:

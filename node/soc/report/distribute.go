@@ -116,7 +116,8 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 	count := 0
 	for _, a := range slices.Backward(found[0]) { // the earliest act for each part wins
 		if a.Origin == edition.Home && len(a.Body) > 2 && a.Body[0] < a.Body[1] && a.Body[1] <= partsMax {
-			parts[a.Body[0]], count = a.Body[2:], int(a.Body[1])
+			parts[a.Body[0]] = a.Body[2:]
+			count = int(a.Body[1])
 		}
 	}
 	if edition.Home == svc.Site || count == 0 ||
@@ -141,7 +142,8 @@ type inbox struct {
 }
 
 func (svc *Service) listReceived() (list []workflow, err error) {
-	in, changed := &svc.inbox, map[string]bool{}
+	in := &svc.inbox
+	changed := map[string]bool{}
 	in.Lock()
 	defer in.Unlock()
 	after, err := svc.ActLog.Changes(in.after, func(c acts.Case, _ identity.Site) {
@@ -215,7 +217,8 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 			continue
 		}
 		if r := waiting[[2]string{a.Origin.String(), rec.Unit}]; r != nil && r.Read.IsZero() {
-			r.Read, r.Who = a.At, rec.Who
+			r.Read = a.At
+			r.Who = rec.Who
 		}
 	}
 	return list, err

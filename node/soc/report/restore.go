@@ -28,7 +28,8 @@ func (svc *Service) submitAs(
 	ctx context.Context, who Caller, r *report, id string, step Step, req Request,
 ) (View, error) {
 	draft := *r
-	r.Workflow.ID, r.revision = id, 0
+	r.Workflow.ID = id
+	r.revision = 0
 	if err := svc.applyStep(ctx, r, step, req); err != nil {
 		return View{}, err
 	}

@@ -59,7 +59,8 @@ func ParsePeriod(name string, now time.Time) (Period, error) {
 func periodNamed(name string, now time.Time) Period {
 	if _, err := time.Parse(time.DateOnly, name); err == nil {
 		p := periodNamed(name+"_"+name, now)
-		p.Name, p.Purpose = name, Daily
+		p.Name = name
+		p.Purpose = Daily
 		return p
 	}
 	if first, last, ok := strings.Cut(name, "_"); ok {

@@ -49,7 +49,8 @@ func (d *Decision) normalizeAddresses() error {
 		}
 		list[i] = a.Unmap().String()
 	}
-	d.Address, d.Confirm = list[0], list[1:]
+	d.Address = list[0]
+	d.Confirm = list[1:]
 	return nil
 }
 
@@ -118,6 +119,7 @@ func (svc *Service) checkConfirmation(want *Decision, g *Group, address string) 
 	default:
 		r = refuse("confirm", "%s is an address of site %s itself: confirm it to block it", named, g.Origin)
 	}
-	r.Address, r.Asset = address, asset
+	r.Address = address
+	r.Asset = asset
 	return r
 }

@@ -81,7 +81,8 @@ type bucket struct {
 func (b *bucket) add(r *row, at int64) {
 	g := r.group
 	if b.newest == nil || at > b.at || at == b.at && g.ID < b.newest.group.ID {
-		b.newest, b.at = r, at
+		b.newest = r
+		b.at = at
 	}
 	if r.state == StateOpen {
 		b.open++

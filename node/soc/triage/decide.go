@@ -159,7 +159,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 	case decision.Verb == Hand && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, g.Origin)
 	case decision.Verb == Close:
-		action.UpTo, action.Count = g.Last, g.Count
+		action.UpTo = g.Last
+		action.Count = g.Count
 	case decision.Verb.blocksAddress():
 		address, refusal := svc.addressToBlock(decision, g)
 		if refusal != nil {
@@ -196,7 +197,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
-		k.Target, k.Entity = "", ""
+		k.Target = ""
+		k.Entity = ""
 	case "target":
 		k.Source = ""
 	}

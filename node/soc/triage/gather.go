@@ -78,7 +78,8 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
 	} else if since.Before(r.since) { // The clock was set back, so start over.
-		r.since, r.missed = since, time.Time{}
+		r.since = since
+		r.missed = time.Time{}
 		clear(r.groups)
 		r.rebuildFreeList()
 	}

@@ -119,7 +119,8 @@ func (s *Status) current(now time.Time, g *Group) Status {
 	}
 	out := *s
 	if s.State == StateDone && (g.Last.After(s.upTo) || g.Count > s.upToCount) {
-		out.State, out.Holder = StateOpen, nil
+		out.State = StateOpen
+		out.Holder = nil
 	}
 	if s.Blocked.Before(now) {
 		out.Blocked = time.Time{}
@@ -193,14 +194,16 @@ func (s *Status) apply(a *Act) {
 		}
 	case Hand:
 		if a.To != nil {
-			s.State, s.Holder = StateHanded, a.To
+			s.State = StateHanded
+			s.Holder = a.To
 		}
 	case False:
 		s.State, s.Holder, s.Suppressed = StateFalse, &by, a.Order.maxUntil(s.Suppressed)
 	case Close:
 		s.State, s.Holder, s.upTo, s.upToCount = StateDone, &by, a.UpTo, a.Count
 	case Reopen:
-		s.State, s.Holder = StateOpen, nil
+		s.State = StateOpen
+		s.Holder = nil
 	case Block:
 		if a.Isolate {
 			s.Isolated = a.Order.maxUntil(s.Isolated)

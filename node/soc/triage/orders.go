@@ -129,7 +129,8 @@ func (o *Orders) refreshActive() (err error) {
 		o.logPosition = 0
 	}
 	if tree := o.Log.Tree.Document(); tree != o.tree {
-		o.tree, o.logPosition = tree, 0
+		o.tree = tree
+		o.logPosition = 0
 	}
 	o.lastExpiryCheck = now.Unix()
 	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {

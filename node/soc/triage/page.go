@@ -35,7 +35,8 @@ func (t *topN[T]) trim() {
 		return t.compare(&x, &y)
 	})
 	if len(t.items) > t.limit {
-		t.items, t.more = t.items[:t.limit], true
+		t.items = t.items[:t.limit]
+		t.more = true
 	}
 }
 

@@ -60,7 +60,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
 	// Until then the file is not checked.
 	case c.now.Bad != "" && p != running:
-		c.problem, c.now.Bad = c.now.Bad, ""
+		c.problem = c.now.Bad
+		c.now.Bad = ""
 	case c.now.Bad != "":
 	case k.Form == Rewritten:
 		c.checkRewritten(ctx)
@@ -74,7 +75,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	if c.was.Bad == Deleted && p == running { // its owner has created a new one
 		in.clearRestart(name)
 	}
-	c.now.Bulk, c.was.Bulk = k.Bulk, k.Bulk
+	c.now.Bulk = k.Bulk
+	c.was.Bulk = k.Bulk
 	in.rec.Files[name] = c.now
 	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
 	// proves nothing after a crash.
@@ -255,7 +257,8 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	// The file differs, but only outside the pages in use.
 	case differs:
 		c.markDamaged()
-		c.keepInPlace, c.intact = true, true
+		c.keepInPlace = true
+		c.intact = true
 	}
 }
 

@@ -103,7 +103,8 @@ func (in *Inventory) save() bool {
 	in.pending = err != nil
 	// Both copies now exist. Schedule another save to record that, so that a missing copy then counts as a loss.
 	if err == nil && !in.rec.Twice {
-		in.rec.Twice, in.urgent = true, true
+		in.rec.Twice = true
+		in.urgent = true
 	}
 	return written > 0
 }

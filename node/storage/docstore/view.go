@@ -91,7 +91,8 @@ func (co *Collection[T]) Read() (map[string]T, uint64, error) {
 	for _, doc := range diff.Put {
 		docs[doc.Heading().ID] = doc
 	}
-	co.docs, co.lastChange = docs, diff.Change
+	co.docs = docs
+	co.lastChange = diff.Change
 	return docs, co.lastChange, nil
 }
 

@@ -187,7 +187,9 @@ var errEngineExited = errors.New("the engine has ended")
 
 func (f *feeder) run(ctx context.Context) {
 	var b event.Batch
-	f.generation, f.unsettled = 0, nil // after a panic, the unsettled batches are delivered again
+	// after a panic, the unsettled batches are delivered again
+	f.generation = 0
+	f.unsettled = nil
 	for ctx.Err() == nil {
 		if generation := f.Engine.Generation(f.class); generation != f.generation || generation == 0 {
 			f.restart(generation)
@@ -234,7 +236,8 @@ func (f *feeder) restart(generation uint64) {
 		f.Logger.Warn("the store's engine has exited: checking what it still has and resending the rest",
 			"class", f.name)
 	}
-	f.generation, f.unsettled = generation, nil
+	f.generation = generation
+	f.unsettled = nil
 	f.markUncertain(f.reader.InFlightLimit())
 	f.reader.Rewind()
 }

@@ -80,7 +80,8 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	}
 	c := cmds[0]
 	id, number := state.next(c.Kind)
-	c.ID, c.Flags = id, c.Flags|flagOnce
+	c.ID = id
+	c.Flags = c.Flags | flagOnce
 	if slices.Contains(p.Preparing, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
 	}

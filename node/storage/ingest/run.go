@@ -177,7 +177,8 @@ func (r *runner) stream(class wire.Class) *stream {
 func (r *runner) collect() {
 	r.mu.Lock()
 	list, lost := r.inbox, r.lost
-	r.inbox, r.lost = r.spare, nil
+	r.inbox = r.spare
+	r.lost = nil
 	r.mu.Unlock()
 	for class, n := range lost {
 		r.stream(class).lost += n
@@ -317,7 +318,8 @@ func (r *runner) handleResult(result proposalResult) {
 	s := result.stream
 	r.proposalsInFlight--
 	inFlight := s.inFlight
-	s.inFlight, s.since = 0, time.Time{}
+	s.inFlight = 0
+	s.since = time.Time{}
 	if result.err != nil {
 		if r.cfg.Permanent(result.err) {
 			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
@@ -426,7 +428,8 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 	needsSpool := false
 	for _, s := range r.streams {
 		if s.inFlight > 0 && (!ok || s.since.Before(at)) {
-			at, ok = s.since, true
+			at = s.since
+			ok = true
 		}
 		needsSpool = needsSpool || len(s.waiting) > 0 || len(s.batches) > 0 && s.batches[len(s.batches)-1].ref == nil
 	}

@@ -56,7 +56,8 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	}
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
 		if list, writes, ok := parseUnspooled(half); ok && writes > u.writes {
-			u.found, u.writes = list, writes
+			u.found = list
+			u.writes = writes
 		}
 	}
 	return u, nil

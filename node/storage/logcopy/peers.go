@@ -80,7 +80,8 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		err := s.call(ctx, p, header{Op: opList, Owner: s.cfg.Node}, nil, func(_ header, body []byte) error {
 			files, err := parseList(body)
 			if err == nil {
-				p.files, p.up = files, true
+				p.files = files
+				p.up = true
 			}
 			return err
 		})
@@ -125,7 +126,8 @@ func (s *Service) bestHolder(name string) (best *peer, size int64) {
 	defer s.mu.Unlock()
 	for _, p := range s.peers {
 		if p.up && (best == nil || p.files[name] > size) {
-			best, size = p, p.files[name]
+			best = p
+			size = p.files[name]
 		}
 	}
 	return best, size

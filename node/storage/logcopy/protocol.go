@@ -166,7 +166,8 @@ func (s *Service) call(
 	}
 	// Any failure marks the peer as down, except a refusal that concerns another node's files.
 	if !refused || h.Owner == s.cfg.Node {
-		p.up, p.err = false, err
+		p.up = false
+		p.err = err
 	}
 	return fmt.Errorf("%s: %w", p.name, err)
 }

@@ -123,5 +123,6 @@ func (s *Service) expireOrphans() {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.owners, s.bytes = owners, bytes
+	s.owners = owners
+	s.bytes = bytes
 }

@@ -184,7 +184,8 @@ func (w *writer) append(record []byte, logs uint64) error {
 	if file != w.file {
 		w.file, w.pending = file, append(w.pending, file)
 	}
-	file.size, file.logs = size, logs
+	file.size = size
+	file.logs = logs
 	w.startDeadlineLocked(logs)
 	notify(w.wakeShip)
 	return nil
@@ -245,7 +246,8 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 				if answer.Size == peerSize || answer.Size < 0 {
 					return fmt.Errorf("the peer accepted no data for %s", name)
 				}
-				p.files[name], p.err = answer.Size, nil
+				p.files[name] = answer.Size
+				p.err = nil
 				return nil
 			})
 		if err != nil && ctx.Err() == nil {

@@ -59,7 +59,8 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 // and the change log's sequence is raised to the highest of them.
 func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error {
 	for _, item := range page {
-		key, r := s.decryptKey(item[0]), row(item[1])
+		key := s.decryptKey(item[0])
+		r := row(item[1])
 		lastChange := max(t.log.Sequence(), binary.BigEndian.Uint64(r.changeNumber()))
 		diskKey := s.encryptKey(key)
 		if err := errors.Join(s.replace(t, key, diskKey, t.items.Get(diskKey), r),

@@ -162,7 +162,8 @@ func (c *Collection[T]) decodeItem(e entry) Item[T] {
 		e.origin != c.store.cfg.Site && !isEncodable(v) {
 		c.store.unreadable.Add(1)
 	} else if v != nil {
-		it.Value, it.Deleted = *v, false
+		it.Value = *v
+		it.Deleted = false
 	}
 	return it
 }

@@ -145,7 +145,8 @@ func (s *Store) FindMissing(
 		return err
 	}
 	// Narrow the span to the missing events.
-	span.First, span.Next = math.MaxUint64, 0
+	span.First = math.MaxUint64
+	span.Next = 0
 	for n := range missing {
 		span.First = min(span.First, n)
 		span.Next = max(span.Next, n+1)
@@ -163,7 +164,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 			return err
 		}
 		copied += uint64(len(batch))
-		batch, size = batch[:0], 0
+		batch = batch[:0]
+		size = 0
 		return nil
 	}
 	err = s.FindMissing(ctx, target, span, func(piece Span, missing map[uint64]bool) error {

@@ -27,7 +27,8 @@ func (d diskUsage) usedFraction() float64 {
 
 // update records the volume's size and free space, and reports whether the alarm began or ended.
 func (d *diskUsage) update(size, free int64) (changed bool) {
-	d.size, d.free = size, free
+	d.size = size
+	d.free = free
 	was := d.alarm
 	if d.usedFraction() >= DiskAlarm {
 		d.alarm = true

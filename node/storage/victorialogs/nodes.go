@@ -59,7 +59,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		return nil, err
 	}
 	// Requests go to the pool of storage nodes, which reaches the local engine through Merger.
-	c.proc, c.http.Transport = nil, pool
+	c.proc = nil
+	c.http.Transport = pool
 	s.procs, s.pools = append(s.procs, p), append(s.pools, pool)
 	return c, nil
 }

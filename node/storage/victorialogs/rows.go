@@ -374,7 +374,8 @@ func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) [
 			b = e.AppendJSONValue(b, &items[i])
 		}
 		if len(b)-begin > listBytesMax {
-			b, r.truncated = b[:size], true
+			b = b[:size]
+			r.truncated = true
 			break
 		}
 	}

@@ -80,7 +80,8 @@ func Convert(raw []byte) (text []byte, name string, bad int) {
 		name = "Windows-1252"
 		from = charmap.Windows1252
 	case !valid && isDamagedUTF8(bytes.TrimPrefix(raw, []byte(byteOrderMark))):
-		name, from = "UTF-8", unicode.UTF8
+		name = "UTF-8"
+		from = unicode.UTF8
 	default:
 		name = "GB 18030"
 		from = simplifiedchinese.GB18030

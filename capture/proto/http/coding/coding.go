@@ -302,7 +302,10 @@ func (d *Decoder) Close(sink Sink) Outcome {
 		return d.outcome
 	}
 	d.sink = sink
-	defer func() { d.sink, d.ended = nil, true }()
+	defer func() {
+		d.sink = nil
+		d.ended = true
+	}()
 	var err error
 	switch {
 	case d.kind == Zstd:

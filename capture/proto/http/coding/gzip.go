@@ -20,7 +20,8 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		if len(d.head) < 3 {
 			return nil
 		}
-		b, d.head = d.head, nil
+		b = d.head
+		d.head = nil
 		switch {
 		case b[0] == 0x1f && b[1] == 0x8b:
 			d.form = formGzip
@@ -90,7 +91,8 @@ func (d *Decoder) decodeGzip(b []byte) error {
 				return nil
 			}
 			b = d.head[n:]
-			d.head, d.inBody = nil, true
+			d.head = nil
+			d.inBody = true
 			d.inflate.Reset()
 		}
 		rest, err := d.inflate.Write(b, d.limitedSink)
@@ -101,7 +103,8 @@ func (d *Decoder) decodeGzip(b []byte) error {
 			return nil
 		}
 		// The trailer holds the CRC-32 and the size.
-		d.inBody, d.trailerLeft = false, 8
+		d.inBody = false
+		d.trailerLeft = 8
 		b = rest
 	}
 	return nil

@@ -73,7 +73,8 @@ func (in *Inflater) Reset() {
 	in.final = false
 	in.fixed = false
 	in.stored = 0
-	in.used, in.flushed = 0, 0
+	in.used = 0
+	in.flushed = 0
 }
 
 // Again starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
@@ -167,7 +168,8 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 			if !in.literal.build(in.lengths[:19], literalBits) {
 				return nil, false, ErrFormat
 			}
-			in.read, in.state = 0, atLengths
+			in.read = 0
+			in.state = atLengths
 		}
 	case atLengths:
 		return in.readLengths(b)
@@ -244,7 +246,8 @@ func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, needInput bool
 // readLengths reads the code lengths of a dynamic block, one symbol a call.
 func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err error) {
 	all := in.literals + in.distances
-	savedBits, savedNumBits := in.bits, in.numBits
+	savedBits := in.bits
+	savedNumBits := in.numBits
 	symbol, status := in.literal.next(in)
 	if status < 0 {
 		return nil, false, ErrFormat
@@ -273,7 +276,8 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		}
 	}
 	if status == 0 {
-		in.bits, in.numBits = savedBits, savedNumBits
+		in.bits = savedBits
+		in.numBits = savedNumBits
 		return b, true, nil
 	}
 	if in.read+repeat > all {
@@ -348,7 +352,8 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
 		}
-		savedBits, savedNumBits := in.bits, in.numBits
+		savedBits := in.bits
+		savedNumBits := in.numBits
 		var symbol uint
 		if e := in.literal.fast[in.bits&(1<<literalBits-1)]; e != 0 && uint(e&15) <= in.numBits {
 			in.bits >>= e & 15
@@ -403,7 +408,8 @@ func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint
 	if status < 0 {
 		return nil, false, ErrFormat
 	}
-	in.bits, in.numBits = bits, numBits
+	in.bits = bits
+	in.numBits = numBits
 	return b, true, nil
 }
 
@@ -421,7 +427,8 @@ func (in *Inflater) slide(sink Sink) bool {
 	ok := in.flush(sink)
 	keep := min(in.used, windowBytes)
 	copy(in.buf[:keep], in.buf[in.used-keep:in.used])
-	in.used, in.flushed = keep, keep
+	in.used = keep
+	in.flushed = keep
 	return ok
 }
 
@@ -484,7 +491,8 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 			return false
 		}
 		used += int(t.count[n])
-		nextCode[n], nextIndex[n] = code, index
+		nextCode[n] = code
+		nextIndex[n] = index
 		code = (code + int(t.count[n])) << 1
 		index += int(t.count[n])
 	}

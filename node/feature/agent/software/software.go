@@ -212,7 +212,8 @@ func runCommand(ctx context.Context, command []string, onLine func([]byte)) erro
 	cmd.WaitDelay = 10 * time.Second // a service started by the package may keep the pipes open
 	var stderr strings.Builder
 	out, in := io.Pipe()
-	cmd.Stdout, cmd.Stderr = in, &stderr
+	cmd.Stdout = in
+	cmd.Stderr = &stderr
 	ended := make(chan error, 1)
 	go func() {
 		ended <- cmd.Run()

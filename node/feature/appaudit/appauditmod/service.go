@@ -210,7 +210,8 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	var mask func(trace.Row) trace.Row
 	maskingState := "in clear"
 	if rules := m.masking.Exports(); !r.Unmasked {
-		maskingState, mask = "masked", rules.Map
+		maskingState = "masked"
+		mask = rules.Map
 		t.MaskFields(func(field event.Name, text string) string { return masking.MaskField(rules, field, text) })
 	}
 	files, err := t.Files(mask)

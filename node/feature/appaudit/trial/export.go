@@ -137,7 +137,8 @@ func (p *player) noteSkipped(path string, s skipped) {
 // emitRecord emits an event whose fields are set. It returns an error if the event has no time, or no system recognizes
 // it.
 func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
-	e.Time, e.Class = 0, event.ClassLog
+	e.Time = 0
+	e.Class = event.ClassLog
 	if err := p.setTime(e, false); err != nil {
 		return err
 	}

@@ -111,7 +111,8 @@ func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 	if n.Method == "probed" && n.Name != "tcpwrapped" { // otherwise nmap guessed the name from the port number
 		s = asset.Recognise("", n.Product+" "+n.Version)
 		if s.Product == "" {
-			s.Product, s.Version = n.Product, n.Version
+			s.Product = n.Product
+			s.Version = n.Version
 			if len(n.CPEs) > 0 {
 				s.CPE = n.CPEs[0]
 			}

@@ -66,7 +66,8 @@ func OpenSMB(ctx context.Context, address, name, user, password string) (*Share,
 	}
 	login := &smb2.NTLMInitiator{User: cmp.Or(user, "guest"), Password: password}
 	if domain, user, ok := strings.Cut(user, `\`); ok {
-		login.Domain, login.User = domain, user
+		login.Domain = domain
+		login.User = user
 	}
 	session, err := (&smb2.Dialer{Initiator: login}).DialConn(ctx, deadlineConn{conn}, address)
 	if err != nil {

@@ -80,7 +80,8 @@ func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 	if t.present {
 		t.duration += now.Sub(t.last)
 	}
-	t.spot, t.last = s, now
+	t.spot = s
+	t.last = now
 	return t
 }
 

@@ -53,7 +53,8 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	if err != nil {
 		return nil, internalFailure(err)
 	}
-	r.Type, r.Level = RecordType, 0
+	r.Type = RecordType
+	r.Level = 0
 	if i := slices.IndexFunc(status.BlindSpots, func(s api.BlindSpot) bool {
 		return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind
 	}); i >= 0 {

@@ -211,7 +211,8 @@ func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Va
 			case len(all) > keptBytesMax || !safeWord.MatchString(all):
 				return nil, fmt.Errorf("%w: the %s in the response is not safe to use in a command", ErrRefused, name)
 			}
-			kept[name], v[name] = found, found
+			kept[name] = found
+			v[name] = found
 		}
 	}
 	return kept, nil

@@ -128,7 +128,8 @@ func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 	defer d.mu.Unlock()
 	all, change, err := d.all.Read()
 	if change != d.change {
-		d.change, d.adopted = change, nil
+		d.change = change
+		d.adopted = nil
 		for _, adoption := range slices.SortedFunc(maps.Values(all), oldestFirst) {
 			if adoption.Indicator != nil {
 				d.adopted = append(d.adopted, threatintel.Adopted{
@@ -320,7 +321,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		}
 		d.ID = id
 		if old != nil {
-			d.Head, d.Added = old.Head, old.Added
+			d.Head = old.Head
+			d.Added = old.Added
 		}
 		if lessons.has(id) {
 			k = lessons

@@ -161,7 +161,8 @@ no automatic response. --withhold names the findings that this site does not sha
 				f.Visit(func(given *flag.Flag) {
 					switch given.Name {
 					case "sites":
-						rules.Sites, changed = *sites, true
+						rules.Sites = *sites
+						changed = true
 					case "trust":
 						rules.Trusted = withoutNone(trusted)
 						changed = true

@@ -112,7 +112,8 @@ var (
 // Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. It includes the entries whose
 // asset contains f.Text, if the scope covers this site.
 func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
-	f.Offset, f.Limit = 0, reportAssetsMax
+	f.Offset = 0
+	f.Limit = reportAssetsMax
 	entries, errEntries := svc.Entries()
 	assets, err := svc.Assets(ctx, f)
 	if err := errors.Join(errEntries, err); err != nil {

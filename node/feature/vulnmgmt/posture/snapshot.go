@@ -195,7 +195,8 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
 		insertAt := len(s.openings)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
-			s.worst, insertAt = vulnerability, 0
+			s.worst = vulnerability
+			insertAt = 0
 		}
 		if vulnerability.GivesRemoteAccess() {
 			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{

@@ -288,7 +288,8 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
 		updated.Holds, err = c.readFile(ctx, a.Name, answer)
-		updated.Sum, updated.Unread = sum[:], ""
+		updated.Sum = sum[:]
+		updated.Unread = ""
 		// The read was incomplete: keep earlier findings, and read the file again next time.
 		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
 			updated.Sum = nil

@@ -33,7 +33,8 @@ var ErrNoAgents = errors.New("this node has no input of type agent")
 // run routes streams to handle until ctx ends, and then waits for the active ones.
 func (a *agentRouter) run(ctx context.Context, handle agent.Handler) error {
 	a.mu.Lock()
-	a.handle, a.ctx = handle, ctx
+	a.handle = handle
+	a.ctx = ctx
 	a.mu.Unlock()
 	<-ctx.Done()
 	a.mu.Lock()

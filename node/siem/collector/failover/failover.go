@@ -99,7 +99,8 @@ func (s *Service) Run(ctx context.Context) {
 			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
 				next := *a
 				if a.Home == me {
-					next.Home, next.Wanted = "", false
+					next.Home = ""
+					next.Wanted = false
 				}
 				if a.Owner == me {
 					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
@@ -177,7 +178,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		}
 	}
 	// when the owner was last seen alive; since when this node is the owner
-	ownerLastSeen, ownedSince := time.Now(), time.Time{}
+	ownerLastSeen := time.Now()
+	ownedSince := time.Time{}
 	for {
 		a, err := in.assignment()
 		if err != nil {

@@ -18,7 +18,8 @@ func gapAlert(node string, gap enforce.Gap) *alert.Alert {
 	a := &alert.Alert{Detector: alert.Collection, Class: "Blocks not in force", Entity: "firewall:" + node}
 	var chinese string
 	if gap.Until.IsZero() {
-		a.Rule, a.Grade = "blocks-lost", alert.High
+		a.Rule = "blocks-lost"
+		a.Grade = alert.High
 		a.Msg = fmt.Sprintf("the blocks of %s have not been in force since %s: %s", node, from, gap.Reason)
 		chinese = fmt.Sprintf("节点 %s 的封禁自 %s 起失效，且无法恢复", node, from)
 	} else {

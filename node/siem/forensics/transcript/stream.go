@@ -133,7 +133,8 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 		if p := locate(h, fields); p.field != nil {
 			p.mark()
 			if p.score > bestScore {
-				alertIndex, bestScore = index[p.field], p.score
+				alertIndex = index[p.field]
+				bestScore = p.score
 			}
 		}
 	}

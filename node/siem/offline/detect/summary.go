@@ -96,7 +96,8 @@ func (j *job) summary() Summary {
 	s.rules, s.ruleCount = j.topRules()
 	if j.store != nil {
 		st := j.store.Stats()
-		s.store, s.storeDir = &st, j.opts.extract
+		s.store = &st
+		s.storeDir = j.opts.extract
 	}
 	if j.evidence != nil {
 		st := j.evidence.Stats()

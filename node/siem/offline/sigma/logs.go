@@ -214,7 +214,8 @@ func (r *reader) flush(before time.Time, do func(*event.Event)) {
 func (r *reader) parseLine(line []byte, do func(*event.Event)) {
 	e := &r.event
 	e.Reset("", e.When())
-	e.Time, e.Class = 0, event.ClassLog
+	e.Time = 0
+	e.Class = event.ClassLog
 	r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator"))
 	if r.isZeekTSV {
 		if r.zeek(r.path, line, e) == nil {
@@ -253,7 +254,8 @@ func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
 func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 	e := &r.event
 	e.Reset("", e.When())
-	e.Time, e.Class = 0, event.ClassLog
+	e.Time = 0
+	e.Class = event.ClassLog
 	v, err := r.parser.ParseBytes(text)
 	if err != nil {
 		return err

@@ -184,7 +184,8 @@ func (r *run) replay() {
 	var e event.Event
 	for i := range order {
 		r.buffered.Event(i, &e)
-		order[i], times[i] = i, e.Time
+		order[i] = i
+		times[i] = e.Time
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
 	evaluator := r.set.NewEvaluator()

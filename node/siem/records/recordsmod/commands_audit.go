@@ -58,7 +58,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					l.Object = audit.ChineseObject(l.Object)
 					l.Refused = audit.ChineseRefusal(l.Refused)
 					if action, detail := audit.ChineseAction(l.Kind, l.What); action != "" {
-						kind, l.What = action, detail
+						kind = action
+						l.What = detail
 					}
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)

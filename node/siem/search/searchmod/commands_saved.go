@@ -165,9 +165,11 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	default:
 		return command.Usagef("%q already contains an aggregation: run it without a further query", s.Name)
 	}
-	r.Store, r.Scope = s.Store, s.Scope
+	r.Store = s.Store
+	r.Scope = s.Scope
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
-		r.Top, r.Step = s.Top, s.Step
+		r.Top = s.Top
+		r.Step = s.Step
 		if r.Top != "" && *f.limit == 0 {
 			r.Limit = 10
 		}

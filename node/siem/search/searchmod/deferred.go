@@ -70,7 +70,8 @@ func (m *Module) ListDeferred(ctx context.Context) ([]DeferredQuery, error) {
 	list, err := m.callerDeferred(ctx, "")
 	out := []DeferredQuery{}
 	for _, q := range list {
-		q.Answer.Rows, q.Answer.Figures = nil, nil
+		q.Answer.Rows = nil
+		q.Answer.Figures = nil
 		out = append(out, toDeferredQuery(q))
 	}
 	return out, err

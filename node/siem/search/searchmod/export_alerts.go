@@ -35,7 +35,8 @@ func (m *Module) writeAlerts(
 	}
 	for _, s := range first.Sites {
 		// The "!" limits the scope to that site, without the sites below it.
-		r.Scope, r.After = s.Site+"!", ""
+		r.Scope = s.Site + "!"
+		r.After = ""
 		for more := s.Rows > 0; more; more = r.After != "" {
 			page, err := m.NextPage(ctx, r.QueryRequest)
 			if err == nil {

@@ -173,7 +173,8 @@ func (g *Governor) measure() {
 		memory = 100 * float64(r.Resident) / float64(r.Memory)
 	}
 	first := g.lastAt.IsZero()
-	g.last, g.lastAt = r, now
+	g.last = r
+	g.lastAt = now
 	g.mu.Lock()
 	g.status.CPU = cpu
 	g.status.Memory = memory
@@ -210,7 +211,8 @@ func (g *Governor) adjustLevel(cpu, memory float64) {
 			g.setLevel(g.Level()-1, cpu, memory)
 		}
 	default:
-		g.samplesAbove, g.samplesBelow = 0, 0
+		g.samplesAbove = 0
+		g.samplesBelow = 0
 	}
 }
 

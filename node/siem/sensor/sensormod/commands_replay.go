@@ -46,7 +46,8 @@ func awaitReplay(ctx context.Context, e command.Env, watcher replayWatcher, id s
 		}
 		progress.Show("replaying: %d packets, %d alerts, %d committed", r.Packets, r.Alerts, r.Committed)
 		if r.Committed > committed || r.Committed >= r.Alerts {
-			stalled, committed = 0, r.Committed
+			stalled = 0
+			committed = r.Committed
 			continue
 		}
 		stalled++

@@ -186,7 +186,8 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("files.store: %w", err)
 	}
-	out.Store, m.FileStore = store, store
+	out.Store = store
+	m.FileStore = store
 	return out, []sensor.Task{store.Run}, nil
 }
 

@@ -92,7 +92,8 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 	if err != nil {
 		return nil, err
 	}
-	r.Result, r.listen = out, cfg.Listen
+	r.Result = out
+	r.listen = cfg.Listen
 	if err := r.restoreObservations(identity.Site(cfg.Site), sealer, cfg); err != nil {
 		return nil, err
 	}

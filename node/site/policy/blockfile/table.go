@@ -112,7 +112,8 @@ func hasAddress(text string) bool {
 }
 
 func (l *listBuilder) convertTable(t *table.Table) {
-	rows, victims := l.ValidRows(t), victimsOf(t)
+	rows := l.ValidRows(t)
+	victims := victimsOf(t)
 	if err := l.checkUnambiguous(t); err != nil {
 		l.AddError("", "%v", err)
 		return

@@ -89,7 +89,10 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
 	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer reports the same errors
-	set.Rules(func(m *signature.Meta) { gid, sid = m.GID, m.SID })
+	set.Rules(func(m *signature.Meta) {
+		gid = m.GID
+		sid = m.SID
+	})
 	e, err := signature.NewExplainer(sources(draft), ru.CurrentOptions(), gid, sid)
 	return set, e, err
 }

@@ -302,7 +302,8 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 		isRemoved := false
 		for i, matches := range matchers {
 			if err == nil && matches(c) {
-				found[i], isRemoved = true, true
+				found[i] = true
+				isRemoved = true
 			}
 		}
 		if isRemoved {

@@ -69,7 +69,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 			state, count := "on", &out.On
 			if r.Off {
-				state, count = "off", &out.Off
+				state = "off"
+				count = &out.Off
 			}
 			*count++
 			if len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {

@@ -127,7 +127,8 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 		r.guessed = &t.Summary
 	}
 	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
-		lines, err = s.Text, nil
+		lines = s.Text
+		err = nil
 		if lines == nil {
 			lines, err = r.onlySheet(s.Content)
 		}

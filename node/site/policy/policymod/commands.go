@@ -91,7 +91,8 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
 	}
 	if len(r.Files) == 1 { // older nodes accept only Body, not Files
-		r.Body, r.Files = r.Files[0].Content, nil
+		r.Body = r.Files[0].Content
+		r.Files = nil
 	}
 	return err
 }

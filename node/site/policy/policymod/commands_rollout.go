@@ -59,7 +59,8 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 			r.Rollout = plan
 		}
 	})
-	r.Kind, r.Name = f.Args[0], f.Args[1]
+	r.Kind = f.Args[0]
+	r.Name = f.Args[1]
 	err = readFiles(f.Env, &r, f.Args[2:])
 	return r, err
 }

@@ -148,9 +148,11 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 		var err error
 		out, err = mgr.CheckDraft(ctx, key, body, q.DryRun)
 		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
-			out.State, out.Reason = "refuses", fault
+			out.State = "refuses"
+			out.Reason = fault
 		} else if out.Reason == "" && d.Hold != nil {
-			out.State, out.Reason = "holds", d.Hold.Why
+			out.State = "holds"
+			out.Reason = d.Hold.Why
 		}
 		done <- err
 	}

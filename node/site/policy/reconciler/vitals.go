@@ -65,7 +65,8 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 			m.baseline = now.ratesSince(m.Counters)
 			m.baseline.Failing = mgr.cfg.Failing(ctx)
 		}
-		m.Counters, m.version = now, o.inForce
+		m.Counters = now
+		m.version = o.inForce
 	}
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()

@@ -272,7 +272,8 @@ func (svc *Service) planWaves(
 		// last wave takes the rest.
 		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
 			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
-			queue, reached = queue[n:], reached+n
+			queue = queue[n:]
+			reached = reached + n
 		}
 		previousShare = share
 	}

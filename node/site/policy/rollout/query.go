@@ -117,7 +117,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	for _, s := range sites {
 		siteCheck := api.SiteCheck{Site: s.Site, State: "accepts"}
 		if reason := missing[s.Site]; reason != "" {
-			siteCheck.State, siteCheck.Reason = "unknown", reason
+			siteCheck.State = "unknown"
+			siteCheck.Reason = reason
 		}
 		for _, reply := range replies[s.Site] {
 			// A refusal by any node decides. A hold counts only if the site would otherwise accept, and the policy is

@@ -56,7 +56,8 @@ func HandleFile[I any](
 		if err != nil {
 			return nil, router.Problem(ctx, o.ID, CaseProblem(err))
 		}
-		mediaType, disposition := anyFile, "attachment"
+		mediaType := anyFile
+		disposition := "attachment"
 		switch format := path.Ext(name)[1:]; format {
 		case printdoc.PDF:
 			mediaType = printdoc.MediaType(format)

@@ -142,7 +142,8 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 		if met < 0 {
 			r.Open = append(r.Open, to)
 		} else if at := ev.events[met].At; at.After(r.Met) {
-			r.Met, r.MetBy = at, ev.events[met].ID
+			r.Met = at
+			r.MetBy = ev.events[met].ID
 		}
 	}
 	if rule.Any && len(r.Open) < len(receivers) {
@@ -170,7 +171,8 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 		due := plan.Due{At: until, Dated: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
 		case err == nil && ev.matchesAny(r.rule.SetBy, i):
-			r.Start, r.Due = e.At, due
+			r.Start = e.At
+			r.Due = due
 		case err == nil && e.What == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
 			r.Due = due
 		case paused.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):

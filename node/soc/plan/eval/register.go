@@ -124,7 +124,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		run.Period = day.Format(periodLayout(r.Each))
 		run.Due = periodDue(r, day)
 		if i, ok := recordByPeriod[run.Period]; ok {
-			run.met, run.Met = []int{i}, ev.events[i].At
+			run.met = []int{i}
+			run.Met = ev.events[i].At
 		} else if r.During == "" && run.Due.Ends().Before(ev.since) {
 			// This period is waived. Include the next one, so that a new site sees when its first record is due.
 			if next := nextPeriod(r.Each, day); next.After(last) {

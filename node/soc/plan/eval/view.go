@@ -73,7 +73,8 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 	facts := ev.factsAt(ev.last())
 	v.Code = facts["code"]
 	if class, ok := p.Class(facts["class"]); ok {
-		v.Code, v.Sub = class.Code, class.Sub
+		v.Code = class.Code
+		v.Sub = class.Sub
 	}
 	for _, s := range p.Flow {
 		if ev.latestMatch(s.After, ev.last()) >= 0 {

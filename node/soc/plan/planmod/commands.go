@@ -365,7 +365,8 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 			if err != nil {
 				return err
 			}
-			passed, planCache := 0, map[string]*plan.Plan{}
+			passed := 0
+			planCache := map[string]*plan.Plan{}
 			for _, file := range files {
 				diffs := playExample(file, *name, planCache)
 				if len(diffs) == 0 {

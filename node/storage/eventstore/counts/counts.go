@@ -120,7 +120,8 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 		}
 		days[current] = Day{days[current].Acknowledged + want - found, days[current].Found}
 	}
-	r.Mark, r.Days = to, days
+	r.Mark = to
+	r.Days = days
 	for name, d := range r.Days {
 		if r.Expired(name, to.At) {
 			r.LostEarlier += d.Acknowledged - d.Found

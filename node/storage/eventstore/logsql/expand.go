@@ -331,7 +331,8 @@ func (e *expander) expandValue(name string, negated bool) {
 	default:
 		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
 			if prefilter := candidates(text, prefix); prefilter != "" {
-				widened, e.indexed = prefilter+" "+widened, true
+				widened = prefilter + " " + widened
+				e.indexed = true
 			}
 		}
 		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], widened))

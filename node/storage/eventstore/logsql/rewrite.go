@@ -186,7 +186,8 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 		r.pos++
 		return
 	}
-	r.selective, r.anywhere = true, true
+	r.selective = true
+	r.anywhere = true
 	r.replace(first.start, first.start, "*:")
 	r.rewriteValue()
 }

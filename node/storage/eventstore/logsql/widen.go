@@ -98,7 +98,8 @@ func caseInsensitivePrefilter(text string) string {
 			size += len(string(runes[j]))
 			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
 			if s := min(size, 5)*(maxPrefilterLetters+1) - letters; s > score {
-				best, score = runes[i:j+1], s
+				best = runes[i : j+1]
+				score = s
 			}
 		}
 	}

@@ -36,7 +36,10 @@ type Words struct {
 }
 
 // Reset starts a new row.
-func (w *Words) Reset() { w.hashes, w.mustScan = w.hashes[:0], false }
+func (w *Words) Reset() {
+	w.hashes = w.hashes[:0]
+	w.mustScan = false
+}
 
 // Character classes of a byte, as bit flags.
 const (

@@ -165,7 +165,8 @@ func (m *Move) moveChunk(
 	send := func() error {
 		err := m.To.Copy(ctx, class, batch)
 		rows += uint64(len(batch))
-		batch, size = batch[:0], 0
+		batch = batch[:0]
+		size = 0
 		return err
 	}
 	err = m.From.Query(ctx, class, q, func(r victorialogs.Row) error {

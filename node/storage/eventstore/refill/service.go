@@ -114,7 +114,8 @@ func (s *Service) Run(ctx context.Context) {
 func (s *Service) Request() {
 	for _, c := range s.classes {
 		c.mu.Lock()
-		c.requested, c.state.Pending = true, true
+		c.requested = true
+		c.state.Pending = true
 		c.mu.Unlock()
 	}
 }
@@ -143,7 +144,8 @@ func (c *checker) run(ctx context.Context) {
 
 		r := c.newRound()
 		if key := r.stateKey(); key != lastKey {
-			lastKey, retryAt = key, time.Time{}
+			lastKey = key
+			retryAt = time.Time{}
 			retry.Reset()
 		}
 		r.full = requested || c.isRecountDue()

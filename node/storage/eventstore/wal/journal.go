@@ -312,7 +312,8 @@ func (j *Journal) Dir() string { return j.cfg.Dir }
 func (j *Journal) closeSegment(s *segment) error {
 	err := errors.Join(s.file.Truncate(s.size), s.file.Close())
 	j.bytes -= s.allocated - s.size
-	s.file, s.allocated = nil, s.size
+	s.file = nil
+	s.allocated = s.size
 	if err != nil && !errors.Is(err, os.ErrClosed) {
 		return fmt.Errorf("finish %s: %w", s.path, err)
 	}

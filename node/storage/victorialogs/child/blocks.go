@@ -143,7 +143,8 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 			}
 		}
 		clear(s.chunks)
-		s.chunks, s.size = s.chunks[:0], 0
+		s.chunks = s.chunks[:0]
+		s.size = 0
 	}
 	b.row.Reset()
 	if rows.RowsCount() > 0 {
@@ -164,7 +165,8 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 		size = size + s.size
 		if size >= blockBytes {
 			b.write(part...)
-			part, size = part[:0], 0
+			part = part[:0]
+			size = 0
 		}
 	}
 	if len(part) > 0 {
@@ -202,7 +204,8 @@ func (b *blockBuffer) expire() {
 		if b.rows != nil {
 			logstorage.PutLogRows(b.rows)
 		}
-		b.timer, b.rows = nil, nil
+		b.timer = nil
+		b.rows = nil
 		return
 	}
 	oldest := now

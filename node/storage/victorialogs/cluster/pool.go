@@ -204,7 +204,8 @@ func (p *Pool) markDown(m *member, err error) {
 		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
 			"address", m.address, "error", err)
 	}
-	m.token, m.downReason = "", err
+	m.token = ""
+	m.downReason = err
 }
 
 var (
@@ -293,7 +294,8 @@ func (p *Pool) syncMembers(addresses []string) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.members, p.orphans = members, orphans
+	p.members = members
+	p.orphans = orphans
 	return nil
 }
 

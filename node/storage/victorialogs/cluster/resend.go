@@ -40,7 +40,8 @@ type rowReader struct {
 func (r *rowReader) take(n uint64) (b []byte) {
 	r.bad = r.bad || n > uint64(len(r.rest))
 	if !r.bad {
-		b, r.rest = r.rest[:n], r.rest[n:]
+		b = r.rest[:n]
+		r.rest = r.rest[n:]
 	}
 	return b
 }

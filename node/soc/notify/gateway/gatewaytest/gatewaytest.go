@@ -32,7 +32,8 @@ type Server struct {
 }
 
 func newServer(g gateway.Gateway) *Server {
-	g.Local, g.Secret = true, "open sesame"
+	g.Local = true
+	g.Secret = "open sesame"
 	return &Server{Gateway: g, Accepted: make(chan Request, 64)}
 }
 
