@@ -17,7 +17,7 @@ type Offer struct {
 }
 
 // NewOffer returns the offer for a batch that has been received and encrypted.
-func NewOffer(stream Lane, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
+func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
 		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
 		seen,
@@ -25,7 +25,7 @@ func NewOffer(stream Lane, first uint64, before Hash, ingest int64, b *Batch, se
 }
 
 // NewGapOffer returns the offer for a gap.
-func NewGapOffer(stream Lane, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
+func NewGapOffer(stream Stream, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
 	return &Offer{
 		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g},
 		seen,
@@ -76,7 +76,7 @@ type Accepted struct {
 
 // StreamEnds lists the branches of a stream that a site holds.
 type StreamEnds struct {
-	Lane
+	Lane // the stream
 	Ends
 }
 
@@ -114,8 +114,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("accept: %w", err)
 	}
-	streams := map[Lane]*LaneState{}
-	streamsInOrder := []*LaneState(nil)
+	streams := map[Stream]*StreamState{}
+	streamsInOrder := []*StreamState(nil)
 	result := make([]byte, 0, 256)
 	for _, o := range offers {
 		stream := streams[o.Lane]
@@ -145,7 +145,7 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 
 // acceptOffer adds the offer to its stream if the stream accepts it. The epoch is checked only if the stream is new to
 // this site or the offer starts at sequence number 1.
-func (s store) acceptOffer(stream *LaneState, o *Offer, at int64) (Outcome, error) {
+func (s store) acceptOffer(stream *StreamState, o *Offer, at int64) (Outcome, error) {
 	if stream.Halted() {
 		return OfferHalted, nil
 	}

@@ -241,7 +241,7 @@ func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err er
 // appendOwn appends e to this site's own stream of the class. The caller sets only the content of e; appendOwn fills in
 // its place in the chain.
 func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) error {
-	stream, err := s.streamState(Lane{own.origin, own.epoch, class})
+	stream, err := s.streamState(Stream{own.origin, own.epoch, class})
 	if err != nil {
 		return err
 	}
@@ -286,7 +286,7 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 
 // appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in
 // memory; the caller must store it.
-func (s store) appendToStream(stream *LaneState, e *Entry, seen Hash, at int64) (bool, error) {
+func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
 	}
@@ -309,7 +309,7 @@ func (s store) appendToStream(stream *LaneState, e *Entry, seen Hash, at int64) 
 // NewEpochBody returns the body of a KindNewEpoch command. The site begins a new epoch, unless it has already left the
 // given one. The command's result is the current epoch.
 func NewEpochBody(origin identity.Site, leaving uint32) []byte {
-	return appendStream(nil, Lane{Origin: origin, Epoch: leaving})
+	return appendStream(nil, Stream{Origin: origin, Epoch: leaving})
 }
 
 func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
@@ -337,7 +337,7 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 
 // AboveBody returns the body of a KindAbove command. It records that the parent holds all records of the class before a
 // position, and the given ranges of some streams.
-func AboveBody(class wire.Class, before uint64, streams map[Lane]Ends) []byte {
+func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
 	for l, delivered := range streams {
@@ -359,7 +359,7 @@ func (s store) applyParentProgress(body []byte) error {
 		return err
 	}
 	class.Above = min(r.u64("position"), class.Next)
-	var list []*LaneState
+	var list []*StreamState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
 		l := readStream(&r, class.Class)
 		delivered := readEnds(&r)

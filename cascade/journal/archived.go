@@ -12,7 +12,7 @@ type Archive interface {
 	// If they cannot be read, the error is an *Unread that gives their range.
 	Around(ctx context.Context, run *Run, position uint64) ([]*Entry, error)
 	// Holds reports whether a segment contains the given head of a stream at the given sequence number.
-	Holds(ctx context.Context, l Lane, seq uint64, head Hash) (bool, error)
+	Holds(ctx context.Context, l Stream, seq uint64, head Hash) (bool, error)
 }
 
 // Unread is the error that an Archive returns when records are currently unreadable: their file is damaged, and no
@@ -98,7 +98,7 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 }
 
 // Restore rebuilds an entry from its body in a segment, and recomputes its outline.
-func (c *Codec) Restore(stream Lane, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
+func (c *Codec) Restore(stream Stream, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")
 	e := &Entry{

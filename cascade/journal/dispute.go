@@ -39,11 +39,11 @@ func (s store) applyHalt(body []byte) error {
 
 // ResumeBody returns the body of a KindResume command, which resumes a disputed stream after an operator has reviewed
 // it.
-func ResumeBody(l Lane, reason string) []byte {
+func ResumeBody(l Stream, reason string) []byte {
 	return append(appendStream([]byte{byte(l.Class)}, l), reason...)
 }
 
-func readResume(body []byte) (l Lane, reason string, err error) {
+func readResume(body []byte) (l Stream, reason string, err error) {
 	r := reader{b: body}
 	class := wire.Class(r.u8("class"))
 	l = readStream(&r, class)
@@ -87,15 +87,15 @@ func About(kind uint16, body []byte) (object, description string) {
 }
 
 // ParseStream parses the output of [Lane.String].
-func ParseStream(text string) (Lane, error) {
+func ParseStream(text string) (Stream, error) {
 	if parts := strings.Split(text, "/"); len(parts) == 3 {
 		site, siteErr := identity.ParseSite(parts[0])
 		epoch, epochErr := strconv.ParseUint(parts[1], 10, 32)
 		for _, class := range wire.ClassesByPriority() {
 			if class.Word() == parts[2] && siteErr == nil && epochErr == nil && epoch > 0 {
-				return Lane{Origin: site, Epoch: uint32(epoch), Class: class}, nil
+				return Stream{Origin: site, Epoch: uint32(epoch), Class: class}, nil
 			}
 		}
 	}
-	return Lane{}, fmt.Errorf("%q is not a stream name: use a form such as 440106/1797498479/alert", text)
+	return Stream{}, fmt.Errorf("%q is not a stream name: use a form such as 440106/1797498479/alert", text)
 }

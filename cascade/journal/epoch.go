@@ -21,7 +21,7 @@ const (
 var ErrBudget = errors.New("over its budget")
 
 func epochKey(origin identity.Site, epoch uint32, epochID Hash) []byte {
-	return append(appendStream(nil, Lane{Origin: origin, Epoch: epoch}), epochID[:]...)
+	return append(appendStream(nil, Stream{Origin: origin, Epoch: epoch}), epochID[:]...)
 }
 
 // eachEpoch calls f for each epoch of an origin, oldest first, with the time when it was registered here and the
@@ -49,7 +49,7 @@ func (s store) eachEpoch(
 // checkEpoch reports whether the stream's epoch is registered, and whether a range of the stream may begin at sequence
 // number first, after the head (chain hash) before. Only a range that begins at 1 is checked: before must then be the
 // genesis hash of the epoch.
-func (s store) checkEpoch(stream Lane, first uint64, before Hash) (known, validStart bool, err error) {
+func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
 		if epoch == stream.Epoch {

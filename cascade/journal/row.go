@@ -16,12 +16,15 @@ type Lane struct {
 	Class  wire.Class
 }
 
+// Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
+type Stream = Lane
+
 // String formats the stream as origin/epoch/class, for logs and errors.
 func (l Lane) String() string { return fmt.Sprintf("%s/%d/%s", l.Origin, l.Epoch, l.Class.Word()) }
 
 // Entry is a batch or a gap as it is stored in a site's journal.
 type Entry struct {
-	Lane
+	Lane            // the stream
 	Position uint64 // index of its first record among all records of the class, in the order this site accepted them
 	First    uint64 // sequence number of its first record in the stream
 	Before   Hash   // the chain's head before it
@@ -152,13 +155,13 @@ func readGap(r *reader) (records int, g *Gap) {
 const GapRecordsMax = RunRecordsMax
 
 // appendStream appends the stream's origin and epoch. The class is not included.
-func appendStream(b []byte, l Lane) []byte {
+func appendStream(b []byte, l Stream) []byte {
 	b = appendStr8(b, string(l.Origin))
 	return binary.BigEndian.AppendUint32(b, l.Epoch)
 }
 
-func readStream(r *reader, class wire.Class) Lane {
-	l := Lane{Origin: identity.Site(r.internedString(int(r.u8("origin")))), Epoch: r.u32("epoch"), Class: class}
+func readStream(r *reader, class wire.Class) Stream {
+	l := Stream{Origin: identity.Site(r.internedString(int(r.u8("origin")))), Epoch: r.u32("epoch"), Class: class}
 	if r.err == nil && (l.Origin == "" || l.Epoch == 0 || !class.Valid()) {
 		r.fail("%s is no lane", l)
 	}

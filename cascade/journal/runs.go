@@ -145,7 +145,7 @@ func entryKey(position uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{prefixEntry}, position)
 }
 
-func headKey(l Lane, last uint64) []byte {
+func headKey(l Stream, last uint64) []byte {
 	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, l), last)
 }
 

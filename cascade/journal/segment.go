@@ -66,7 +66,7 @@ func HoldBody(r RunRef, hold bool) []byte { return appendFlag(appendRunRef(nil, 
 
 // Stretch is an unbroken range of one stream within a run.
 type Stretch struct {
-	Lane
+	Lane // the stream
 	Link
 }
 
@@ -226,7 +226,7 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 
 // addGaps appends as many gaps as are needed to cover missing. The heads between these gaps are synthesized, because
 // the records' own heads may have been deleted.
-func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
+func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
 		g := gap
 		n := min(missing.Last-first+1, GapRecordsMax)

@@ -231,7 +231,7 @@ func AttestBody(list ...*Signed) []byte {
 	return b
 }
 
-func statementKeyPrefix(kind byte, l Lane) []byte { return append([]byte{kind}, streamKey(l)...) }
+func statementKeyPrefix(kind byte, l Stream) []byte { return append([]byte{kind}, streamKey(l)...) }
 
 // encodeStored returns the storage format of a signed statement, which refers to its certificate chain by hash. It
 // stores the chain if it is new.

@@ -104,7 +104,7 @@ func (s store) ownSite() (o ownSite, err error) {
 
 func (s store) putOwnSite(o ownSite) error {
 	if err := s.Put(keyOwnSite,
-		append(appendStream(nil, Lane{Origin: o.origin, Epoch: o.epoch}), o.epochID[:]...)); err != nil {
+		append(appendStream(nil, Stream{Origin: o.origin, Epoch: o.epoch}), o.epochID[:]...)); err != nil {
 		return fmt.Errorf("writing own site: %w", err)
 	}
 	return nil
@@ -112,7 +112,7 @@ func (s store) putOwnSite(o ownSite) error {
 
 // LaneState is a site's state for one stream. The embedded Lane identifies the stream.
 type LaneState struct {
-	Lane
+	Lane         // the stream
 	Ends  Ends   // branches (unbroken ranges of the stream) held at this site
 	Above Ends   // ranges of them that the parent holds
 	Shed  uint64 // records that were discarded and replaced by gaps
@@ -122,6 +122,9 @@ type LaneState struct {
 	Disputed uint64 // sequence number at which the origin signed a different head; 0 if none
 	Excused  bool   // an operator resumed the stream despite the dispute
 }
+
+// StreamState is the usual name of LaneState. The type keeps its older name, because exported structs embed it.
+type StreamState = LaneState
 
 // Produced returns the number of records that the stream is known to have. Records of overlapping branches all count.
 func (s *LaneState) Produced() uint64 { return s.Ends.Records() }
@@ -135,7 +138,7 @@ func (s *LaneState) Delivered() uint64 {
 // Pending returns the number of records that are still to be delivered: produced = delivered + shed + pending.
 func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.Shed }
 
-func streamKey(l Lane) []byte { return appendStream([]byte{byte(l.Class)}, l) }
+func streamKey(l Stream) []byte { return appendStream([]byte{byte(l.Class)}, l) }
 
 func appendEnds(b []byte, e Ends) []byte {
 	b = append(b, byte(len(e)))
@@ -160,8 +163,8 @@ func readEnds(r *reader) (e Ends) {
 	return e
 }
 
-func (s store) streamState(l Lane) (*LaneState, error) {
-	state := &LaneState{Lane: l}
+func (s store) streamState(l Stream) (*StreamState, error) {
+	state := &StreamState{Lane: l}
 	v := s.get(bucketStreams, streamKey(l))
 	if v == nil {
 		return state, nil
@@ -180,7 +183,7 @@ func (s *LaneState) read(v []byte) error {
 	return nil
 }
 
-func (s store) putStream(state *LaneState) error {
+func (s store) putStream(state *StreamState) error {
 	v := appendEnds(appendEnds(make([]byte, 0, 199), state.Ends), state.Above)
 	for _, n := range []uint64{state.Shed, state.Bytes, uint64(state.At), state.Disputed} {
 		v = binary.BigEndian.AppendUint64(v, n)

@@ -31,7 +31,7 @@ func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
 
 // Imported is a batch with its stream, sequence number and times. Life is the ID of the stream's epoch.
 type Imported struct {
-	Lane
+	Lane      // the stream
 	Life      Hash
 	First     uint64 // must follow the last sequence number of the stream
 	Ingest    int64

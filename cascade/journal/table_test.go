@@ -97,7 +97,7 @@ func TestTable(t *testing.T) {
 		p.command(KindHeld, HeldNextBody("n2", run)),
 		p.command(KindTrimmed, TrimmedBody(run, Hash{11}, 3, nil)), // refused: another one is held
 		p.command(KindTrimmed, TrimmedBody(run, Hash{10}, 3,
-			[]Stretch{{Lane{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
+			[]Stretch{{Stream{"440106", 1_700_000_001, wire.ClassAlert}, Link{First: 2, Last: 4}}})),
 	)
 	refused := map[int]string{
 		8:  "majority",
@@ -136,7 +136,7 @@ func TestBudgets(t *testing.T) {
 	p := newProducer(t, 1)
 	grant := func(by, origin identity.Site, epoch uint32) error {
 		s := &Signed{
-			Statement: Statement{Kind: Granted, By: by, Lane: Lane{Origin: origin, Epoch: epoch}, Head: Hash{1}},
+			Statement: Statement{Kind: Granted, By: by, Lane: Stream{Origin: origin, Epoch: epoch}, Head: Hash{1}},
 		}
 		return fsmtest.Apply(t, f, p.command(KindAttest, AttestBody(s)))[0].Err
 	}

@@ -17,14 +17,14 @@ import (
 // Their results are copies, which remain valid after the transaction.
 
 // Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch.
-func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
+func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error) {
 	var prefix []byte
 	if class != 0 {
 		prefix = []byte{byte(class)}
 	}
 	err = store{b}.each(bucketStreams, prefix, func(k, v []byte) (bool, error) {
 		r := reader{b: k}
-		stream := &LaneState{Lane: readStream(&r, wire.Class(r.u8("class")))}
+		stream := &StreamState{Lane: readStream(&r, wire.Class(r.u8("class")))}
 		if err := r.end(); err != nil {
 			return false, fmt.Errorf("key of a stream: %w", err)
 		}
@@ -45,7 +45,7 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 }
 
 // StreamOf returns the state of one stream. For an unknown stream, its branches and counts are zero.
-func StreamOf(b *bbolt.Bucket, l Lane) (*LaneState, error) { return store{b}.streamState(l) }
+func StreamOf(b *bbolt.Bucket, l Stream) (*StreamState, error) { return store{b}.streamState(l) }
 
 // ClassOf returns the current positions in the journal of a class.
 func ClassOf(b *bbolt.Bucket, class wire.Class) (*ClassState, error) { return store{b}.class(class) }
@@ -137,7 +137,7 @@ func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, er
 }
 
 // Statements returns the retained statements of a kind about a stream, oldest first.
-func Statements(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
+func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error) {
 	s := store{b}
 	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
 		signed, err := s.readStored(v)
@@ -262,7 +262,7 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 
 // Place returns the position of the batch that ends at the given sequence number and head of a stream, if it is still
 // in the state. If it is not found, hasArchived reports whether some runs exist only as segments.
-func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
+func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
@@ -295,7 +295,7 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, has
 
 // Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
 // For sequence number 0 it returns the stream's first entry.
-func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
+func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return nil, nil
 	}
@@ -347,7 +347,7 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 
 // Differs reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
 // returns false if that cannot be decided, because seq is in a gap, has been archived, or may belong to another branch.
-func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
+func Differs(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
 	state, err := store{b}.streamState(l)
 	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.Twice() {
 		return false, err

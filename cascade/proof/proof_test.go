@@ -55,7 +55,7 @@ func authorities(t testing.TB) (province, county authority) {
 func export(t testing.TB, withhold bool) []byte {
 	t.Helper()
 	province, county := authorities(t)
-	lane, life := journal.Lane{Origin: "440106", Epoch: 7, Class: wire.ClassAlert}, journal.Hash{1}
+	lane, life := journal.Stream{Origin: "440106", Epoch: 7, Class: wire.ClassAlert}, journal.Hash{1}
 	ids, number := journal.NewIDs(journal.NewProcess(time.Now())), 0
 	codec, err := journal.NewCodec()
 	if err != nil {
@@ -102,7 +102,7 @@ func export(t testing.TB, withhold bool) []byte {
 			journal.Statement{
 				Kind: journal.Granted,
 				By:   "440000",
-				Lane: journal.Lane{Origin: "440106", Epoch: 7},
+				Lane: journal.Stream{Origin: "440106", Epoch: 7},
 				Head: life,
 				At:   now,
 			},

@@ -37,16 +37,16 @@ type Report struct {
 // StreamReport describes the verified content of one stream: the hash chain of one origin's records of one class in one
 // epoch. The embedded Lane identifies the stream.
 type StreamReport struct {
-	journal.Lane
-	First, Last uint64 // range of sequence numbers in the file
-	Records     uint64
-	Withheld    uint64 // parts that are present only as hashes
-	GivenUp     uint64 // records in gaps
-	Signed      uint64 // the origin's signature covers all records up to this sequence number
-	Whole       bool   // the file has the stream unbroken from its first record
-	Receipts    []Receipt
-	epochIDs    []journal.Hash
-	ends        []branchEnd
+	journal.Lane        // the stream
+	First, Last  uint64 // range of sequence numbers in the file
+	Records      uint64
+	Withheld     uint64 // parts that are present only as hashes
+	GivenUp      uint64 // records in gaps
+	Signed       uint64 // the origin's signature covers all records up to this sequence number
+	Whole        bool   // the file has the stream unbroken from its first record
+	Receipts     []Receipt
+	epochIDs     []journal.Hash
+	ends         []branchEnd
 }
 
 // Receipt is a site's signed statement that it held a stream up to a sequence number.
@@ -64,7 +64,7 @@ type branchEnd struct {
 
 // Fault is a verification error, with the stream and record where it was found.
 type Fault struct {
-	Lane journal.Lane
+	Lane journal.Stream
 	Seq  uint64     // 0 if the error is not about one record
 	ID   journal.ID // of the record, when that can still be read
 	What string
@@ -116,7 +116,7 @@ func (f *frameReader) hash() (h journal.Hash) {
 type verifier struct {
 	Report
 	trust     journal.Verifier
-	unmatched map[journal.Lane][]*journal.Signed // heads and receipts not yet matched to an entry
+	unmatched map[journal.Stream][]*journal.Signed // heads and receipts not yet matched to an entry
 	grants    map[journal.Hash]*journal.Signed
 	digest    hash.Hash
 	ended     bool
@@ -135,7 +135,7 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 		return nil, errors.New("not a ledger export, or from a different version")
 	}
 	v := &verifier{
-		unmatched: map[journal.Lane][]*journal.Signed{},
+		unmatched: map[journal.Stream][]*journal.Signed{},
 		grants:    map[journal.Hash]*journal.Signed{},
 		digest:    gmcrypto.NewSM3(),
 	}
@@ -177,7 +177,7 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
 	case frameStream:
 		stream := &StreamReport{
-			Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
+			Lane: journal.Stream{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
 		}
 		for n := f.u8(); n > 0 && !f.bad; n-- {
 			stream.epochIDs = append(stream.epochIDs, f.hash())

@@ -28,16 +28,16 @@ const (
 // Stream is the header of one stream in an export file. All headers precede the records. The embedded Lane identifies
 // the stream.
 type Stream struct {
-	journal.Lane
-	Lives  []journal.Hash    // IDs of the epochs with which the stream may begin
-	Signed []*journal.Signed // grants, heads and receipts
+	journal.Lane                   // the stream
+	Lives        []journal.Hash    // IDs of the epochs with which the stream may begin
+	Signed       []*journal.Signed // grants, heads and receipts
 }
 
 // Writer writes one file.
 type Writer struct {
 	out         *bufio.Writer
 	digest      hash.Hash // digest of all frames before the end frame
-	streamIndex map[journal.Lane]uint32
+	streamIndex map[journal.Stream]uint32
 	entries     uint64
 	records     uint64
 }
@@ -47,7 +47,7 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	writer := &Writer{
 		out:         bufio.NewWriterSize(w, 256<<10),
 		digest:      gmcrypto.NewSM3(),
-		streamIndex: map[journal.Lane]uint32{},
+		streamIndex: map[journal.Stream]uint32{},
 	}
 	if _, err := writer.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)

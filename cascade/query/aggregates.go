@@ -29,8 +29,8 @@ func ValueLimit(spec *wire.Figure) int {
 
 // mergeAggregates adds up the aggregates that sites have computed. Steps are the buckets of a time histogram; if there
 // are too many, the newest are kept.
-func mergeAggregates(spec *wire.Figure, parts []*wire.Figures) *wire.Figures {
-	out := &wire.Figures{}
+func mergeAggregates(spec *wire.Figure, parts []*wire.Aggregates) *wire.Aggregates {
+	out := &wire.Aggregates{}
 	steps := map[int64]uint64{}
 	for _, p := range parts {
 		for _, s := range p.GetSteps() {
@@ -51,7 +51,7 @@ func mergeAggregates(spec *wire.Figure, parts []*wire.Figures) *wire.Figures {
 // mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it. A
 // part's Rest is an upper bound on the count of any value that it omits. It is added to the More of each omitted value,
 // so that the true count lies between Count and Count+More.
-func mergeValues(spec *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
+func mergeValues(spec *wire.Figure, out *wire.Aggregates, parts []*wire.Aggregates) {
 	byValue := map[string]*wire.Value{}
 	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
 	for _, p := range parts {
@@ -81,7 +81,7 @@ func mergeValues(spec *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 
 // Trim sorts the values, most frequent first, and keeps at most limit of them, or fewer if they would not fit into a
 // frame. It raises Rest to an upper bound on the count of any dropped value.
-func Trim(result *wire.Figures, limit int) {
+func Trim(result *wire.Aggregates, limit int) {
 	slices.SortFunc(result.Values, func(a, b *wire.Value) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(b.More, a.More), cmp.Compare(a.Value, b.Value))
 	})
@@ -170,8 +170,8 @@ func coversSites(later, earlier *Answer) bool {
 }
 
 // AggregateCounts builds a site's contribution to the aggregation spec from the counts of all its values.
-func AggregateCounts(spec *wire.Figure, counts map[string]uint64) *wire.Figures {
-	out := &wire.Figures{}
+func AggregateCounts(spec *wire.Figure, counts map[string]uint64) *wire.Aggregates {
+	out := &wire.Aggregates{}
 	if len(spec.GetOnly()) > 0 {
 		for _, v := range spec.GetOnly() {
 			out.Values = append(out.Values, &wire.Value{Value: v, Count: counts[v]})

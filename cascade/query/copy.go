@@ -20,7 +20,7 @@ type Copies interface {
 		q *wire.Query,
 		sites map[identity.Site]*wire.Holdings,
 		found func(*wire.Row) bool,
-	) (map[identity.Site]uint64, *wire.Figures, error)
+	) (map[identity.Site]uint64, *wire.Aggregates, error)
 }
 
 // copyTimeMin is the minimum time for searching the copies when a late site has used up the deadline.

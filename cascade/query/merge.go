@@ -25,7 +25,7 @@ type merger struct {
 	mu           sync.Mutex
 	sources      []*sourceRows
 	sites        map[identity.Site]*wire.SiteAnswer
-	aggregates   []*wire.Figures
+	aggregates   []*wire.Aggregates
 	copied       map[identity.Site]uint64
 	firstDropped *wire.Row // the newest row that did not fit; no older row may take its place
 	overBudget   bool      // firstDropped exceeded the byte budget, not the row limit

@@ -31,7 +31,7 @@ type Searcher interface {
 	// does not understand, it returns a *wire.Error with CodeQuery.
 	Search(
 		ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
-	) (matched uint64, aggregates *wire.Figures, err error)
+	) (matched uint64, aggregates *wire.Aggregates, err error)
 }
 
 // Place is a site below this one and the route to it. Via is the direct child that leads to Site, or Site itself if
@@ -72,7 +72,7 @@ type Answer struct {
 	Rows    []*wire.Row        // newest first, without duplicates, at most Query.limit
 	Sites   []*wire.SiteAnswer // one for every site in scope, by code
 	Matched uint64             // total over all sites; exceeds len(Rows) if the limit truncated the rows
-	Figures *wire.Figures      // the aggregates that Query.figure requested, or nil
+	Figures *wire.Aggregates   // the aggregates that Query.figure requested, or nil
 	Took    time.Duration
 
 	// Copied gives, for each site whose alerts were searched in a local copy, the number of matches from that copy.

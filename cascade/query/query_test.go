@@ -50,7 +50,7 @@ func records(site identity.Site, n int) *archive {
 
 func (a *archive) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
-) (uint64, *wire.Figures, error) {
+) (uint64, *wire.Aggregates, error) {
 	if q.GetExpr() != "all" {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "column 1: unknown word")
 	}
@@ -65,12 +65,12 @@ func (a *archive) Search(
 			break
 		}
 	}
-	var sums *wire.Figures
+	var sums *wire.Aggregates
 	switch f := q.GetFigure(); {
 	case f.GetField() != "":
 		sums = AggregateCounts(f, a.values)
 	case f.GetStep() > 0:
-		sums = &wire.Figures{Steps: []*wire.Step{{At: 0, Count: 1}, {At: int64(len(a.rows)), Count: 2}}}
+		sums = &wire.Aggregates{Steps: []*wire.Step{{At: 0, Count: 1}, {At: int64(len(a.rows)), Count: 2}}}
 	}
 	return uint64(len(a.rows)), sums, ctx.Err()
 }

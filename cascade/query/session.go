@@ -131,7 +131,7 @@ type partialResult struct {
 	rows       []*wire.Row
 	bytes      uint64
 	sites      []*wire.SiteAnswer
-	aggregates *wire.Figures
+	aggregates *wire.Aggregates
 	ended      bool
 	overBudget bool          // a row within the row limit exceeded the byte budget
 	complete   chan struct{} // closed with the last page

@@ -103,7 +103,7 @@ func (a *shelf) Around(_ context.Context, run *journal.Run, position uint64) ([]
 	return nil, fmt.Errorf("run %d does not hold position %d", run.Number, position)
 }
 
-func (a *shelf) Holds(_ context.Context, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
+func (a *shelf) Holds(_ context.Context, l journal.Stream, seq uint64, head journal.Hash) (bool, error) {
 	if a.broken.Load() {
 		return false, errBroken
 	}
@@ -129,7 +129,7 @@ func TestWhatHasLeftTheState(t *testing.T) {
 		low.away, mid.away = atLow, atMid
 		mid.server = mid.newServer()
 		low.under(mid)
-		var k journal.Lane
+		var k journal.Stream
 		for i := range 10 {
 			k = low.produce(wire.ClassAlert, i*10, 10, 50)
 		}

@@ -20,7 +20,7 @@ func BenchmarkTwoHops(b *testing.B) {
 			mid.under(top)
 			low.under(mid)
 			mid.link.TCP, low.link.TCP = true, true
-			var k journal.Lane
+			var k journal.Stream
 			for i := 0; i < b.N; i += 256 {
 				k = low.produce(wire.ClassAlert, i, min(256, b.N-i), size)
 			}

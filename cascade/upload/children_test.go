@@ -18,7 +18,7 @@ func TestEnrolledChildDeliversBeyondTheBudgetOfOrigins(t *testing.T) {
 		mid := newTier(t, city)
 		var grants []*journal.Signed
 		for i := range journal.OriginsMax + 1 {
-			about := journal.Lane{Origin: identity.Site(fmt.Sprintf("4401%02d%02d", 20+i/99, 1+i%99)), Epoch: 1}
+			about := journal.Stream{Origin: identity.Site(fmt.Sprintf("4401%02d%02d", 20+i/99, 1+i%99)), Epoch: 1}
 			grant, err := journal.Statement{
 				Kind: journal.Granted,
 				By:   city,

@@ -73,15 +73,15 @@ type Client struct {
 // rejections holds the streams that the parent currently refuses, with its reasons.
 type rejections struct {
 	mu      sync.Mutex
-	reasons map[journal.Lane]string
+	reasons map[journal.Stream]string
 }
 
 // set records why the parent refuses a stream. An empty reason clears the entry.
-func (r *rejections) set(stream journal.Lane, reason string) {
+func (r *rejections) set(stream journal.Stream, reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.reasons == nil {
-		r.reasons = map[journal.Lane]string{}
+		r.reasons = map[journal.Stream]string{}
 	}
 	r.reasons[stream] = reason
 	if reason == "" {
@@ -198,7 +198,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 		Client:  c,
 		conn:    wire.NewConn(conn),
 		class:   class,
-		streams: map[journal.Lane]*streamState{},
+		streams: map[journal.Stream]*streamState{},
 		wake:    make(chan struct{}, 1),
 		cancel:  cancel,
 		pacer:   pacer{window: initialWindowBytes},
@@ -226,7 +226,7 @@ type ackBatcher struct {
 // delivery is the upload progress of one class that has not been recorded in the ledger yet.
 type delivery struct {
 	before  uint64 // the parent holds everything before this position
-	streams map[journal.Lane]journal.Ends
+	streams map[journal.Stream]journal.Ends
 }
 
 func newAckBatcher(cfg ClientConfig) *ackBatcher {
@@ -235,12 +235,12 @@ func newAckBatcher(cfg ClientConfig) *ackBatcher {
 
 // add records that the parent holds the delivered ranges of a stream, and everything in the stream's class before the
 // given position. records is the number of newly delivered records.
-func (a *ackBatcher) add(stream journal.Lane, delivered journal.Ends, before, records uint64) {
+func (a *ackBatcher) add(stream journal.Stream, delivered journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	d := a.pending[stream.Class]
 	if d == nil {
-		d = &delivery{streams: map[journal.Lane]journal.Ends{}}
+		d = &delivery{streams: map[journal.Stream]journal.Ends{}}
 		a.pending[stream.Class] = d
 	}
 	d.before = before

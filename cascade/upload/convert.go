@@ -35,8 +35,8 @@ func streamFromWire(m interface {
 	GetOrigin() string
 	GetEpoch() uint32
 }, class wire.Class,
-) journal.Lane {
-	return journal.Lane{Origin: identity.Site(m.GetOrigin()), Epoch: m.GetEpoch(), Class: class}
+) journal.Stream {
+	return journal.Stream{Origin: identity.Site(m.GetOrigin()), Epoch: m.GetEpoch(), Class: class}
 }
 
 func hashFromWire(b []byte) (h journal.Hash) {

@@ -55,7 +55,7 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 
 // starvedStreams lists the streams that have something to send, except those of the child with the highest usage,
 // ordered by lowest usage first. Streams that the parent has not heard of are added to p for a hello.
-func (s *session) starvedStreams(p *sendPlan, states []*journal.LaneState) (list []*streamState) {
+func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (list []*streamState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maxUsage := 0
@@ -102,7 +102,7 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 			s.mu.Unlock()
 			return nil
 		}
-		full, err := s.planEntry(p, entry, sourceFairShare, map[journal.Lane]journal.Ends{})
+		full, err := s.planEntry(p, entry, sourceFairShare, map[journal.Stream]journal.Ends{})
 		after, _ := stream.resumePoint()
 		advanced := err == nil && !full && after != end
 		p.progressed = p.progressed || advanced

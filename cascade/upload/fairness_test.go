@@ -31,7 +31,7 @@ func (n *narrow) Write(p []byte) (total int, err error) {
 }
 
 // bulk appends batches of records that nobody can compress.
-func (s *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Lane) {
+func (s *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Stream) {
 	s.t.Helper()
 	for range batches {
 		s.formed[class]++
@@ -61,7 +61,7 @@ func (s *tier) bulk(class wire.Class, batches, bytes int) (lane journal.Lane) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		lane = journal.Lane{Origin: s.site, Epoch: a.Epoch, Class: class}
+		lane = journal.Stream{Origin: s.site, Epoch: a.Epoch, Class: class}
 	}
 	return lane
 }

@@ -127,7 +127,7 @@ func (s *session) sendHeads() error {
 
 // claimRelayedHead reports whether a head signed by the origin should be sent, and if so marks it as sent. The head
 // must be new to the parent, and the parent must hold all records before it.
-func (s *session) claimRelayedHead(id journal.Lane, signed *journal.Signed) bool {
+func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stream := s.streams[id]

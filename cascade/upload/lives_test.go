@@ -310,7 +310,7 @@ func TestALaneThatNeverRestsIsSigned(t *testing.T) {
 		top, mid, low := newTier(t, province), newTier(t, city), newTier(t, county)
 		mid.under(top).start()
 		low.under(mid).start()
-		var k journal.Lane
+		var k journal.Stream
 		for i := range 100 {
 			k = low.produce(wire.ClassAlert, i, 1, 50)
 			<-time.After(headIdleDelay / 2)

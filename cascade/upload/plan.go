@@ -39,7 +39,7 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*jo
 	if cur == &s.high {
 		source = sourceNewest
 	}
-	localEnds := map[journal.Lane]journal.Ends{}
+	localEnds := map[journal.Stream]journal.Ends{}
 	for len(cur.pending) > 0 {
 		e := cur.pending[0]
 		// The low cursor, which sends the backlog, has reached the position where the high cursor started on the newest
@@ -70,7 +70,7 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*jo
 // that is unknown. An entry whose stream is not ready is marked for retry. localEnds caches the branches that this site
 // holds of each stream. full reports that the entry must wait for space in the window.
 func (s *session) planEntry(
-	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Lane]journal.Ends,
+	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Stream]journal.Ends,
 ) (full bool, err error) {
 	stream := s.streams[e.Lane]
 	if stream == nil {

@@ -142,7 +142,7 @@ func (s *session) rewind(position uint64) {
 
 // handleBatchAck handles the reply to batches, which lists the parent's ends after it committed them.
 func (s *session) handleBatchAck(m *wire.UploadEnds) error {
-	parentEnds := map[journal.Lane]journal.Ends{}
+	parentEnds := map[journal.Stream]journal.Ends{}
 	for _, reply := range m.GetLanes() {
 		parentEnds[streamFromWire(reply, s.class)] = endsFromWire(reply.GetStrands())
 	}

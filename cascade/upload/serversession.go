@@ -406,7 +406,7 @@ func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) 
 }
 
 // haltedMessage returns the instructions for operators about a disputed stream.
-func (ss *serverSession) haltedMessage(stream journal.Lane) string {
+func (ss *serverSession) haltedMessage(stream journal.Stream) string {
 	return wire.Clip(fmt.Sprintf("%s is halted: %s signed another head of its records than the one %s got through %s, so somebody has changed records on the way. "+
 		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", stream, stream.Origin,
 		ss.cfg.Site,
@@ -505,7 +505,7 @@ func (ss *serverSession) ensureEpoch(
 	var grant *journal.Signed
 	var err error
 	if info.Origin == ss.peer.Site {
-		about := journal.Lane{Origin: info.Origin, Epoch: info.Epoch}
+		about := journal.Stream{Origin: info.Origin, Epoch: info.Epoch}
 		grant, err = journal.Statement{
 			Kind: journal.Granted,
 			By:   ss.cfg.Site,

@@ -37,7 +37,7 @@ type session struct {
 	started         bool  // the initial hellos have been answered
 	progressed      bool  // the parent committed something
 	receiveErr      error // the error that ended receive
-	streams         map[journal.Lane]*streamState
+	streams         map[journal.Stream]*streamState
 	pendingHellos   [][]*streamState // unanswered hellos, in order
 	pendingAsks     []*streamState   // unanswered requests about chain points, in order
 	inFlight        []sentBatch      // unacknowledged batches, in order
@@ -153,7 +153,7 @@ func (s *session) startNewestCursor() error {
 	return nil
 }
 
-func (s *session) addStream(id journal.Lane) *streamState {
+func (s *session) addStream(id journal.Stream) *streamState {
 	stream := &streamState{Lane: id, child: s.cfg.Child(id.Origin)}
 	s.streams[id] = stream
 	return stream
@@ -426,7 +426,7 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 }
 
 // matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
-func (s *session) matchOwnHeads(stream journal.Lane, theirs journal.Ends) ([]bool, error) {
+func (s *session) matchOwnHeads(stream journal.Stream, theirs journal.Ends) ([]bool, error) {
 	places := make([]chainPoint, 0, len(theirs))
 	for _, t := range theirs {
 		places = append(places, chainPoint{t.Last, t.After})

@@ -34,7 +34,7 @@ func hasEndAt(e journal.Ends, p chainPoint) bool {
 // streamState is a session's view of one record stream. A stream consists of branches (unbroken ranges of its hash
 // chain), which journal.Ends lists. A position counts records in the journal of the whole class, not within one stream.
 type streamState struct {
-	journal.Lane
+	journal.Lane               // the stream
 	child        identity.Site // the child whose share of the link the stream uses
 	phase        phase
 	parentEnds   journal.Ends          // the parent's ends once all batches in flight are acknowledged

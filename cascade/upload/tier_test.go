@@ -248,12 +248,12 @@ func commandOf(f *journal.Formed) ledger.Command {
 }
 
 // produce appends n records of a class from the i-th on, as one batch, and returns their lane.
-func (s *tier) produce(class wire.Class, from, n, size int) journal.Lane {
+func (s *tier) produce(class wire.Class, from, n, size int) journal.Stream {
 	s.t.Helper()
 	return s.append(class, s.form(class, from, n, size))
 }
 
-func (s *tier) append(class wire.Class, c ledger.Command) journal.Lane {
+func (s *tier) append(class wire.Class, c ledger.Command) journal.Stream {
 	s.t.Helper()
 	value, err := s.ledger.Propose(context.Background(), c)
 	if err != nil {
@@ -263,7 +263,7 @@ func (s *tier) append(class wire.Class, c ledger.Command) journal.Lane {
 	if err != nil || a.Verdict != journal.Taken {
 		s.t.Fatalf("%+v, %v", a, err)
 	}
-	return journal.Lane{Origin: s.site, Epoch: a.Epoch, Class: class}
+	return journal.Stream{Origin: s.site, Epoch: a.Epoch, Class: class}
 }
 
 // held opens everything a tier holds of an origin's class, and returns which records that are, and how many were given
@@ -319,7 +319,7 @@ func (s *tier) check(origin identity.Site, class wire.Class, n int) {
 	}
 }
 
-func (s *tier) lane(k journal.Lane) (l *journal.LaneState) {
+func (s *tier) lane(k journal.Stream) (l *journal.StreamState) {
 	s.t.Helper()
 	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
 		l, err = journal.StreamOf(b, k)
@@ -331,7 +331,7 @@ func (s *tier) lane(k journal.Lane) (l *journal.LaneState) {
 	return l
 }
 
-func (s *tier) lanes(origin identity.Site) (list []*journal.LaneState) {
+func (s *tier) lanes(origin identity.Site) (list []*journal.StreamState) {
 	s.t.Helper()
 	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, 0)
@@ -340,8 +340,8 @@ func (s *tier) lanes(origin identity.Site) (list []*journal.LaneState) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	list = slices.DeleteFunc(list, func(l *journal.LaneState) bool { return l.Origin != origin })
-	slices.SortFunc(list, func(a, b *journal.LaneState) int { return cmp.Compare(a.Epoch, b.Epoch) })
+	list = slices.DeleteFunc(list, func(l *journal.StreamState) bool { return l.Origin != origin })
+	slices.SortFunc(list, func(a, b *journal.StreamState) int { return cmp.Compare(a.Epoch, b.Epoch) })
 	return list
 }
 
@@ -363,13 +363,13 @@ func (s *tier) until(f func() bool) {
 }
 
 // await blocks until a tier holds so many records of a lane.
-func (s *tier) await(k journal.Lane, n uint64) {
+func (s *tier) await(k journal.Stream, n uint64) {
 	s.t.Helper()
 	s.until(func() bool { return s.lane(k).Produced() >= n })
 }
 
 // awaitDelivered blocks until a tier's ledger has been told that the parent holds so many records of a lane.
-func (s *tier) awaitDelivered(k journal.Lane, n uint64) {
+func (s *tier) awaitDelivered(k journal.Stream, n uint64) {
 	s.t.Helper()
 	s.until(func() bool { return s.lane(k).Delivered() >= n })
 }

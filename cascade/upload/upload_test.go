@@ -28,13 +28,13 @@ func TestThreeTiers(t *testing.T) {
 			s.start()
 		}
 		low.produce(wire.ClassIncident, 0, 3, 100)
-		var k2, k3 journal.Lane
+		var k2, k3 journal.Stream
 		for i := range 20 {
 			low.produce(wire.ClassAlert, 700+i*10, 10, 100)
 			k2 = low2.produce(wire.ClassAlert, i*10, 10, 100)
 			k3 = mid.produce(wire.ClassAlertLog, i, 1, 100)
 		}
-		for k, n := range map[journal.Lane]int{
+		for k, n := range map[journal.Stream]int{
 			k: 900,
 			{Origin: county, Epoch: k.Epoch, Class: wire.ClassIncident}: 3,
 			k2: 200,
@@ -154,7 +154,7 @@ func TestTwoClientsAndTwoServers(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		var k journal.Lane
+		var k journal.Stream
 		for i := range 30 {
 			k = low.produce(wire.ClassAlert, i*20, 20, 50)
 			if i%7 == 0 {

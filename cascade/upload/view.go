@@ -36,7 +36,7 @@ func readClass(handle *ledger.Handle, class wire.Class) (state *journal.ClassSta
 	return state, err
 }
 
-func readStreams(handle *ledger.Handle, class wire.Class) (list []journal.Lane, err error) {
+func readStreams(handle *ledger.Handle, class wire.Class) (list []journal.Stream, err error) {
 	states, err := readStreamStates(handle, class)
 	for _, s := range states {
 		list = append(list, s.Lane)
@@ -70,7 +70,7 @@ func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) 
 }
 
 // readStreamStates returns the state of every stream of a class.
-func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
+func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.StreamState, err error) {
 	err = view(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, class)
 		return err
@@ -79,7 +79,7 @@ func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.
 }
 
 // readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
-func readFollowing(handle *ledger.Handle, stream journal.Lane, p chainPoint) (e *journal.Entry, err error) {
+func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (e *journal.Entry, err error) {
 	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		e, err = journal.Following(b, stream, p.seq, p.head)
 		return err
@@ -89,11 +89,11 @@ func readFollowing(handle *ledger.Handle, stream journal.Lane, p chainPoint) (e 
 
 // streamInfo is the local state of a stream, as needed to send or answer a hello.
 type streamInfo struct {
-	*journal.LaneState
-	epochs []journal.EpochInfo // those with the stream's epoch number
+	*journal.LaneState                     // the stream's state
+	epochs             []journal.EpochInfo // those with the stream's epoch number
 }
 
-func readStream(handle *ledger.Handle, stream journal.Lane) (out streamInfo, err error) {
+func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {
 	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		out.LaneState, err = journal.StreamOf(b, stream)
 		if err != nil {
@@ -113,7 +113,7 @@ func readStream(handle *ledger.Handle, stream journal.Lane) (out streamInfo, err
 // readChainPoints reports which of the given points of a stream are held, and returns the stream's ends from the same
 // snapshot. archived is true if some points can only be looked up in archive segments.
 func readChainPoints(
-	handle *ledger.Handle, stream journal.Lane, places []chainPoint,
+	handle *ledger.Handle, stream journal.Stream, places []chainPoint,
 ) (held []bool, ends journal.Ends, archived bool, err error) {
 	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, stream)
@@ -135,7 +135,7 @@ func readChainPoints(
 }
 
 // readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
-func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
+func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
 	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		state, err = journal.StreamOf(b, s.Lane)
 		if err != nil {
@@ -173,7 +173,7 @@ func checkGrant(handle *ledger.Handle, grant *journal.Signed, child bool) (kind 
 
 // readHead returns the newest head of a stream that its origin signed. It returns nil if two epochs share the stream,
 // because the parent may hold the other one.
-func readHead(handle *ledger.Handle, stream journal.Lane) (newest *journal.Signed, err error) {
+func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
 	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
 		list, err := journal.Statements(b, journal.Headed, stream)
 		if err != nil {

@@ -24,3 +24,6 @@ const (
 	Offline  = Completeness_COMPLETENESS_OFFLINE
 	Refused  = Completeness_COMPLETENESS_REFUSED
 )
+
+// Aggregates is the result of an aggregating query. The message is named Figures on the wire.
+type Aggregates = Figures

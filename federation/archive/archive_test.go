@@ -46,15 +46,15 @@ type entry struct {
 func journal(n int, position uint64) []entry {
 	r := rand.New(rand.NewPCG(1, uint64(n)))
 	type life struct {
-		lane Lane
+		lane Stream
 		next uint64
 		head Head
 	}
 	lives := []*life{
-		{Lane{"440106", 1}, 1, Head{1}},
-		{Lane{"440111", 3}, 900, Head{2}},
-		{Lane{"440106", 1}, 5, Head{3}},
-		{Lane{"440100", 2}, 1 << 40, Head{4}},
+		{Stream{"440106", 1}, 1, Head{1}},
+		{Stream{"440111", 3}, 900, Head{2}},
+		{Stream{"440106", 1}, 5, Head{3}},
+		{Stream{"440100", 2}, 1 << 40, Head{4}},
 	}
 	all := make([]entry, n)
 	for i := range all {
@@ -230,7 +230,7 @@ func TestEveryBatchIsFoundByAllItsNames(t *testing.T) {
 	if s.Blocks[0].MayHold(id(9, 1)) {
 		t.Error("a process that made no record may be in the block")
 	}
-	if got := s.Find(Lane{"440106", 1}, 1<<50); got != nil {
+	if got := s.Find(Stream{"440106", 1}, 1<<50); got != nil {
 		t.Errorf("a sequence beyond the end is found at %v", got)
 	}
 }

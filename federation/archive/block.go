@@ -30,7 +30,7 @@ const (
 
 // Batch is one batch of journal records. The archive stores and returns it unchanged.
 type Batch struct {
-	Lane
+	Lane            // the stream
 	Position uint64 // journal position of the first record
 	Sequence uint64 // sequence number of the first record in its stream
 	Records  uint32

@@ -49,7 +49,7 @@ type Build struct {
 // stretchEnd is the point at which a stretch (a contiguous part of one stream) can be extended: its stream, next
 // sequence number and hash chain head.
 type stretchEnd struct {
-	Lane
+	Lane     // the stream
 	sequence uint64
 	head     Head
 }

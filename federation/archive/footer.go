@@ -53,6 +53,9 @@ type Lane struct {
 	Epoch  uint32
 }
 
+// Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
+type Stream = Lane
+
 // Block is the footer's index entry for one block.
 type Block struct {
 	Digest  Digest
@@ -78,7 +81,7 @@ func (b *Block) MayHold(id ID) bool {
 
 // Stretch is a contiguous part of a stream's hash chain within the segment.
 type Stretch struct {
-	Lane
+	Lane                 // the stream
 	First, Last   uint64 // sequence numbers
 	Before, After Head
 	marks         []blockMark
@@ -159,7 +162,7 @@ type Place struct {
 
 // Find returns the places of a stream's record with the given sequence number. There is more than one if the stream has
 // branched and used that number twice.
-func (f *Footer) Find(stream Lane, sequence uint64) []Place {
+func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 	var all []Place
 	for i := range f.Stretches {
 		s := &f.Stretches[i]

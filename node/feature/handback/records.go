@@ -76,7 +76,7 @@ func readLine(lines *bufio.Scanner, v any) error {
 }
 
 // alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded.
-func alertsByEpoch(streams []*journal.LaneState) map[uint32]uint64 {
+func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, l := range streams {
 		if held := l.Ends.Records(); l.Class == wire.ClassAlert || l.Class == wire.ClassAlarm {
@@ -165,7 +165,7 @@ type collector struct {
 	site         identity.Site
 	codec        *journal.Codec
 	keys         []*gmcrypto.PublicKey
-	localStreams []*journal.LaneState
+	localStreams []*journal.StreamState
 	// chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
 	localBatches map[journal.Hash]bool
 	since        time.Time

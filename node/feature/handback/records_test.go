@@ -49,7 +49,7 @@ func answer(codec *journal.Codec, key *gmcrypto.PrivateKey, change func([]*batch
 			s := journal.Statement{
 				Kind: journal.Headed,
 				By:   "440106",
-				Lane: journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAudit},
+				Lane: journal.Stream{Origin: "440106", Epoch: 1, Class: wire.ClassAudit},
 				Seq:  2,
 				Head: head,
 			}

@@ -43,7 +43,7 @@ type Searcher struct {
 // Search implements query.Searcher. The rows are chunks of one JSON-encoded api.AlertEvidence.
 func (s *Searcher) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
-) (uint64, *wire.Figures, error) {
+) (uint64, *wire.Aggregates, error) {
 	if q.GetStore() != evidenceStore {
 		return s.Next.Search(ctx, q, found)
 	}

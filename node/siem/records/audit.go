@@ -118,7 +118,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	in, out := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		own := func(l journal.Lane) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
+		own := func(l journal.Stream) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
 		err := r.export(ctx, out, own, api.ExportRequest{}, &api.Export{})
 		written <- err
 		_ = out.CloseWithError(err) // never fails
@@ -144,7 +144,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 
 // ProveAudit writes the audit entries from the time since on, with their proofs.
 func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since time.Time) error {
-	want := func(l journal.Lane) bool {
+	want := func(l journal.Stream) bool {
 		return l.Class == wire.ClassAudit && (site == "" || site == l.Origin.String())
 	}
 	return r.export(ctx, w, want, api.ExportRequest{Since: since}, &api.Export{})

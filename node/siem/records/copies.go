@@ -35,7 +35,7 @@ func (r *Reader) SearchCopies(
 	ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found),
 ) (map[identity.Site]uint64, error) {
 	matched := map[identity.Site]uint64{}
-	searchAfter := map[journal.Lane]uint64{}
+	searchAfter := map[journal.Stream]uint64{}
 	_, streams, err := r.alertStreams()
 	for _, stream := range streams {
 		held, wanted := sites[stream.Origin]
@@ -61,7 +61,7 @@ func (r *Reader) SearchCopies(
 }
 
 // heldThrough returns the last sequence number of a stream that h includes, or 0.
-func heldThrough(h *wire.Holdings, stream journal.Lane) uint64 {
+func heldThrough(h *wire.Holdings, stream journal.Stream) uint64 {
 	for _, l := range h.GetLanes() {
 		if l.GetEpoch() == stream.Epoch && l.GetClass() == uint32(stream.Class) {
 			return l.GetThrough()

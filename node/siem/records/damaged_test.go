@@ -34,7 +34,7 @@ func (s *shelf) Around(_ context.Context, _ *journal.Run, position uint64) ([]*j
 	return nil, errors.New("no such position")
 }
 
-func (s *shelf) Holds(context.Context, journal.Lane, uint64, journal.Hash) (bool, error) {
+func (s *shelf) Holds(context.Context, journal.Stream, uint64, journal.Hash) (bool, error) {
 	return false, nil
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // StreamsOf returns the streams of one origin that this site holds, and their chain heads signed by the origin.
-func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.LaneState, heads []*journal.Signed, err error) {
+func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.StreamState, heads []*journal.Signed, err error) {
 	all, err := r.streams()
 	for _, l := range all {
 		if l.Origin != origin {

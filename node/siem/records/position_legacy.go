@@ -26,7 +26,7 @@ func (m *matcher) startOf(after string) (cursor, error) {
 // parseLegacyPosition parses a position issued by the first release, so that a program that follows the alerts resumes
 // at the same place after an upgrade. The format is base64url of the byte 1, followed for each stream by n(1) origin(n)
 // class(1), and the epoch and the last sequence seen as varints.
-func parseLegacyPosition(s string) (seen map[journal.Lane]uint64, ok bool) {
+func parseLegacyPosition(s string) (seen map[journal.Stream]uint64, ok bool) {
 	if len(s) > maxLegacyPositionBytes {
 		return nil, false
 	}
@@ -34,7 +34,7 @@ func parseLegacyPosition(s string) (seen map[journal.Lane]uint64, ok bool) {
 	if err != nil || len(b) == 0 || b[0] != 1 {
 		return nil, false
 	}
-	seen = map[journal.Lane]uint64{}
+	seen = map[journal.Stream]uint64{}
 	for b = b[1:]; len(b) > 0; {
 		originBytes := int(b[0])
 		if len(b) < originBytes+2 {
@@ -52,7 +52,7 @@ func parseLegacyPosition(s string) (seen map[journal.Lane]uint64, ok bool) {
 			return nil, false
 		}
 		b = b[epochBytes+seqBytes:]
-		seen[journal.Lane{Origin: origin, Epoch: uint32(epoch), Class: class}] = seq
+		seen[journal.Stream{Origin: origin, Epoch: uint32(epoch), Class: class}] = seq
 	}
 	return seen, true
 }

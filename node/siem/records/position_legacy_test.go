@@ -12,7 +12,7 @@ import (
 func TestLanePositions(t *testing.T) {
 	const whole = "\x01\x06440106\x01\x01\xac\x02"
 	seen, ok := parseLegacyPosition(base64.RawURLEncoding.EncodeToString([]byte(whole)))
-	if want := (map[journal.Lane]uint64{
+	if want := (map[journal.Stream]uint64{
 		{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}: 300,
 	}); !ok || !maps.Equal(seen, want) {
 		t.Errorf("read as %v, %v", seen, ok)

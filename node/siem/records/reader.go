@@ -58,8 +58,8 @@ func New(cfg Config) (*Reader, error) {
 // matcher selects records by a filter. It is not safe for concurrent use.
 type matcher struct {
 	filter       *logsql.Filter
-	fields       *fieldquery.Expr        // used instead of filter if set
-	seen         map[journal.Lane]uint64 // records up to these sequence numbers are skipped
+	fields       *fieldquery.Expr          // used instead of filter if set
+	seen         map[journal.Stream]uint64 // records up to these sequence numbers are skipped
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time

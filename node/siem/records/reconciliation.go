@@ -41,7 +41,7 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 // Export writes records of all classes, with their proofs, to a new file on this machine.
 func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Export, error) {
 	out := api.Export{File: request.To}
-	want := func(stream journal.Lane) bool {
+	want := func(stream journal.Stream) bool {
 		return (request.Origin == "" || request.Origin == stream.Origin.String()) &&
 			(request.Class == "" || request.Class == stream.Class.Word())
 	}
@@ -68,7 +68,7 @@ func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Exp
 func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
-	want func(journal.Lane) bool,
+	want func(journal.Stream) bool,
 	request api.ExportRequest,
 	out *api.Export,
 ) error {
@@ -122,7 +122,7 @@ func (r *Reader) export(
 	if err != nil {
 		return err
 	}
-	held := map[journal.Lane]journal.Ends{}
+	held := map[journal.Stream]journal.Ends{}
 	for _, stream := range all {
 		held[stream.Lane] = stream.Ends
 	}
@@ -196,7 +196,7 @@ func changedText(records int) string {
 
 // streamInfo is the state of a stream, with its signed statements and epoch records.
 type streamInfo struct {
-	*journal.LaneState
-	signed []*journal.Signed // heads and receipts
-	epochs []journal.EpochInfo
+	*journal.LaneState                   // the stream's state
+	signed             []*journal.Signed // heads and receipts
+	epochs             []journal.EpochInfo
 }

@@ -175,7 +175,7 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 }
 
 // alertStreams returns this site's current epoch, and the alert streams of all origins.
-func (r *Reader) alertStreams() (epoch uint32, all []*journal.LaneState, err error) {
+func (r *Reader) alertStreams() (epoch uint32, all []*journal.StreamState, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		_, epoch, _, err = journal.Own(b)
 		if err != nil {

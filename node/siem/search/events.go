@@ -27,7 +27,7 @@ const (
 // the aggregation (wire.Figure: a histogram or a top list), if q asks for one.
 func (s *Site) searchEvents(
 	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string,
-) (n uint64, stats *wire.Figures, err error) {
+) (n uint64, stats *wire.Aggregates, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
@@ -100,7 +100,7 @@ type eventSearch struct {
 
 // runPiped runs a query with pipes, which computes its own result. Such results cannot be merged, so the query is
 // limited to one site.
-func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
+func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 	if s.masking != nil || s.q.GetSubtree() || s.q.GetFigure() != nil || s.q.GetAfter() != nil {
 		return 0, nil, wire.Refuse(wire.CodeQuery,
 			"what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
@@ -262,10 +262,10 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	return b
 }
 
-func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Figures, err error) {
+func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Aggregates, err error) {
 	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(aggregation.GetStep()),
 		time.Duration(aggregation.GetOffset()))
-	stats := &wire.Figures{}
+	stats := &wire.Aggregates{}
 	for _, b := range list {
 		n += b.Count
 		stats.Steps = append(stats.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
@@ -273,7 +273,7 @@ func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Fig
 	return n, newestSteps(stats), err
 }
 
-func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Figures, error) {
+func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	field := logsql.Column(aggregation.GetField())
 	storeQuery := s.storeQuery
 	if only := aggregation.GetOnly(); len(only) > 0 {

@@ -45,9 +45,9 @@ type Mirror interface {
 }
 
 // Search implements query.Searcher.
-func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Aggregates, error) {
 	var n uint64
-	var stats *wire.Figures
+	var stats *wire.Aggregates
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
@@ -146,7 +146,7 @@ func (p *page) sort() {
 // SearchCopies implements query.Copies.
 func (s *Site) SearchCopies(
 	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool,
-) (matched map[identity.Site]uint64, stats *wire.Figures, err error) {
+) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
 	stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
 		matched, err = s.Records.SearchCopies(ctx, recordQuery, sites, each)
 		return err
@@ -157,7 +157,7 @@ func (s *Site) SearchCopies(
 // searchAlerts builds rows and statistics from the matches of a ledger search.
 func searchAlerts(
 	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
-) (*wire.Figures, error) {
+) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	aggregation := q.GetFigure()
 	counts := map[string]uint64{}
@@ -197,7 +197,7 @@ func searchAlerts(
 	case aggregation.GetStep() == 0:
 		return query.AggregateCounts(aggregation, counts), err
 	}
-	stats := &wire.Figures{}
+	stats := &wire.Aggregates{}
 	for at, count := range steps {
 		stats.Steps = append(stats.Steps, &wire.Step{At: at, Count: count})
 	}
@@ -205,7 +205,7 @@ func searchAlerts(
 }
 
 // newestSteps sorts histogram steps by time, and keeps the newest ones that fit in a message.
-func newestSteps(stats *wire.Figures) *wire.Figures {
+func newestSteps(stats *wire.Aggregates) *wire.Aggregates {
 	slices.SortFunc(stats.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
 	stats.Steps = stats.Steps[max(0, len(stats.Steps)-wire.AggregateStepsMax):]
 	return stats

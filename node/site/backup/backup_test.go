@@ -53,7 +53,7 @@ func segment(t testing.TB, a *archive.Archive, run uint64) {
 		t.Fatal(err)
 	}
 	if err := b.Add(t.Context(), archive.Batch{
-		Lane:     archive.Lane{Origin: "440000", Epoch: 1},
+		Lane:     archive.Stream{Origin: "440000", Epoch: 1},
 		Position: 1,
 		Sequence: 1,
 		Records:  1,

@@ -72,7 +72,7 @@ func (o opened) journal(f func(b *bbolt.Bucket) error) {
 	check(o, o.state.View(func(tx *bbolt.Tx) error { return f(tx.Bucket([]byte(schema.TableJournal))) }))
 }
 
-func (o opened) lanes() (list []*journal.LaneState) {
+func (o opened) lanes() (list []*journal.StreamState) {
 	o.journal(func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, 0)
 		return err
@@ -294,7 +294,7 @@ func TestWhatCannotBeMigratedStaysAsItIs(t *testing.T) {
 			db, err := bbolt.Open(filepath.Join(cfg.Dir, stateDir, stateFile), 0o600, nil)
 			check(t, err)
 			check(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {
-				b, key := tx.Bucket([]byte(oldTableName)), recordKey(journal.Lane{
+				b, key := tx.Bucket([]byte(oldTableName)), recordKey(journal.Stream{
 					Origin: "440106",
 					Epoch:  1,
 					Class:  wire.ClassAlert,

@@ -42,8 +42,8 @@ func (r *reader) readUint(bytes int) (n uint64) {
 // text reads a string with a one-byte length prefix.
 func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
 
-func (r *reader) stream() journal.Lane {
-	return journal.Lane{Origin: identity.Site(r.text()), Epoch: uint32(r.readUint(4)), Class: wire.Class(r.readUint(1))}
+func (r *reader) stream() journal.Stream {
+	return journal.Stream{Origin: identity.Site(r.text()), Epoch: uint32(r.readUint(4)), Class: wire.Class(r.readUint(1))}
 }
 
 func (r *reader) end() error {
@@ -85,7 +85,7 @@ func parseStored(b []byte) (o oldRecord, err error) {
 }
 
 // decrypt replaces the encrypted payload with its plaintext.
-func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Lane) (err error) {
+func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err error) {
 	context := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
 	o.payload, err = s.Open(nil, o.payload, context)
 	return err
@@ -145,7 +145,7 @@ func (o *oldRecord) convert() journal.Record {
 }
 
 // epochID derives an ID for an epoch of format 1, which had only numbers.
-func epochID(stream journal.Lane) journal.Hash {
+func epochID(stream journal.Stream) journal.Hash {
 	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"),
 		string(stream.Origin)),
 		stream.Epoch))

@@ -35,22 +35,22 @@ const (
 
 // oldStream is the progress of a stream in format 1.
 type oldStream struct {
-	journal.Lane
+	journal.Lane // the stream
 	// high is the last sequence number stored, and delivered the last one that the parent acknowledged.
 	high, delivered uint64
 }
 
-func streamKey(stream journal.Lane) []byte {
+func streamKey(stream journal.Stream) []byte {
 	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(stream.Class)}, string(stream.Origin)),
 		stream.Epoch)
 }
 
-func recordKey(stream journal.Lane, seq uint64) []byte {
+func recordKey(stream journal.Stream, seq uint64) []byte {
 	b := binary.BigEndian.AppendUint32(appendText([]byte{'r'}, string(stream.Origin)), stream.Epoch)
 	return binary.BigEndian.AppendUint64(append(b, byte(stream.Class)), seq)
 }
 
-func getStream(b *bbolt.Bucket, stream journal.Lane) oldStream {
+func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
 	return oldStream{stream, r.readUint(8), r.readUint(8)}
 }
@@ -65,7 +65,7 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	c := b.Cursor()
 	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
 		r := reader{b: k, off: 1}
-		stream := journal.Lane{
+		stream := journal.Stream{
 			Class:  wire.Class(r.readUint(1)),
 			Origin: identity.Site(r.text()),
 			Epoch:  uint32(r.readUint(4)),
@@ -151,7 +151,7 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
 	for n := r.readUint(2); n > 0; n-- {
-		stream := getStream(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.readUint(1))})
+		stream := getStream(b, journal.Stream{Origin: origin, Epoch: epoch, Class: wire.Class(r.readUint(1))})
 		stored, err := readStored(r, at)
 		if err != nil {
 			return err

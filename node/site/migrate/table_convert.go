@@ -189,7 +189,7 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 
 // addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
 // because the parent accepts no relayed records without one.
-func (c *converter) addEpoch(to journal.Importer, stream journal.Lane) (err error) {
+func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err error) {
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
 	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
 	at := int64(0)
@@ -200,7 +200,7 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Lane) (err erro
 		grant := journal.Statement{
 			Kind: journal.Granted,
 			By:   site,
-			Lane: journal.Lane{Origin: stream.Origin, Epoch: stream.Epoch},
+			Lane: journal.Stream{Origin: stream.Origin, Epoch: stream.Epoch},
 			Head: epoch.Life,
 			At:   at,
 		}
@@ -281,8 +281,8 @@ func (c *converter) check(tx *bbolt.Tx) error {
 }
 
 // checkRecords compares every new record with its old one, and counts them by stream.
-func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, error) {
-	found := map[journal.Lane]uint64{}
+func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, error) {
+	found := map[journal.Stream]uint64{}
 	classes, err := journal.Classes(b)
 	if err != nil {
 		return nil, err

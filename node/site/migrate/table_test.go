@@ -54,9 +54,9 @@ func TestOldCommands(t *testing.T) {
 	check(t, f.View(func(tx *bbolt.Tx) error {
 		got, err := oldStreams(tx.Bucket([]byte(oldTableName)))
 		want := []oldStream{
-			{journal.Lane{Origin: "440100", Epoch: 1, Class: wire.ClassAlert}, 2, 0},
-			{journal.Lane{Origin: "440100", Epoch: 5, Class: wire.ClassAlert}, 1, 0},
-			{journal.Lane{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}, 3, 2},
+			{journal.Stream{Origin: "440100", Epoch: 1, Class: wire.ClassAlert}, 2, 0},
+			{journal.Stream{Origin: "440100", Epoch: 5, Class: wire.ClassAlert}, 1, 0},
+			{journal.Stream{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}, 3, 2},
 		}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("lanes %v, want %v", got, want)
@@ -81,7 +81,7 @@ func TestConversionNeverChanges(t *testing.T) {
 	}
 	b, err := codec.Form([]journal.Record{r})
 	check(t, err)
-	head := journal.Next(epochID(journal.Lane{Origin: "440106", Epoch: 1}), 1, 1, 3, b.Root)
+	head := journal.Next(epochID(journal.Stream{Origin: "440106", Epoch: 1}), 1, 1, 3, b.Root)
 	if got := hex.EncodeToString(head[:]); got != "99a2d8659e41de95d73f2b975e4574390ead6c487c429f7dfb83db70fe96346f" {
 		t.Errorf("the head is %s", got)
 	}

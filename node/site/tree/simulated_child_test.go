@@ -56,7 +56,7 @@ type child struct {
 
 	process journal.Process
 	batches uint64
-	lane    journal.Lane
+	lane    journal.Stream
 	alerts  []string // the ids of all that it has produced
 	newest  atomic.Pointer[wire.Row]
 
@@ -157,7 +157,7 @@ func (c *child) Chain() (list [][]byte) {
 }
 
 // Search implements query.Searcher: the newest alert matches.
-func (c *child) Search(_ context.Context, _ *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+func (c *child) Search(_ context.Context, _ *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Aggregates, error) {
 	found(c.newest.Load())
 	return 1, nil, nil
 }
@@ -347,7 +347,7 @@ func (c *child) produce(ctx context.Context, count int) error {
 		return err
 	}
 	answer, err := journal.DecodeAnswer(value)
-	c.lane = journal.Lane{Origin: c.site, Epoch: answer.Epoch, Class: class}
+	c.lane = journal.Stream{Origin: c.site, Epoch: answer.Epoch, Class: class}
 	return err
 }
 

@@ -75,7 +75,7 @@ type lateSearcher struct{ t *Tree }
 // Search implements query.Searcher.
 func (s lateSearcher) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
-) (uint64, *wire.Figures, error) {
+) (uint64, *wire.Aggregates, error) {
 	return s.t.Hooks.Searcher.Search(ctx, q, found)
 }
 

@@ -114,7 +114,7 @@ func (t *Tree) adoptionRefusal() string {
 
 // addCounts adds to the site's state its backlog of undelivered records, and its own produced, delivered and discarded
 // records by class. Owes lists the former children whose records are still in that backlog.
-func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.LaneState) {
+func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
 	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
 	})

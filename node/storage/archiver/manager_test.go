@@ -415,12 +415,12 @@ func TestRoomEnds(t *testing.T) {
 func TestGapsCloseNoRun(t *testing.T) {
 	s := newSite(t)
 	life := journal.Hash{1}
-	l := journal.Lane{Origin: "44010601", Epoch: 7, Class: wire.ClassAlert}
+	l := journal.Stream{Origin: "44010601", Epoch: 7, Class: wire.ClassAlert}
 	grant := &journal.Signed{
 		Statement: journal.Statement{
 			Kind: journal.Granted,
 			By:   "440106",
-			Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch},
+			Lane: journal.Stream{Origin: l.Origin, Epoch: l.Epoch},
 			Head: life,
 			At:   1,
 		},

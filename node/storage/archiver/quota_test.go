@@ -17,20 +17,20 @@ import (
 // child is a site below that sends what it likes.
 type child struct {
 	s     *site
-	lane  journal.Lane
+	lane  journal.Stream
 	ends  journal.Ends
 	first journal.Hash
 }
 
 func (s *site) child(origin identity.Site, class wire.Class) *child {
 	s.t.Helper()
-	c := &child{s: s, lane: journal.Lane{Origin: origin, Epoch: 7, Class: class}}
+	c := &child{s: s, lane: journal.Stream{Origin: origin, Epoch: 7, Class: class}}
 	life := journal.Hash{1}
 	grant := &journal.Signed{
 		Statement: journal.Statement{
 			Kind: journal.Granted,
 			By:   "440106",
-			Lane: journal.Lane{Origin: origin, Epoch: 7},
+			Lane: journal.Stream{Origin: origin, Epoch: 7},
 			Head: life,
 			At:   1,
 		},

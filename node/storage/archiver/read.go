@@ -44,8 +44,8 @@ func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*
 	return list, nil
 }
 
-func journalStream(class wire.Class, l archive.Lane) journal.Lane {
-	return journal.Lane{Origin: identity.Site(l.Origin), Epoch: l.Epoch, Class: class}
+func journalStream(class wire.Class, l archive.Stream) journal.Stream {
+	return journal.Stream{Origin: identity.Site(l.Origin), Epoch: l.Epoch, Class: class}
 }
 
 // unreadableError annotates err with the range of affected records, unless ctx has ended.
@@ -75,7 +75,7 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 
 // Holds reports whether a segment contains the given point of a stream's chain: a batch that ends at seq with the given
 // head.
-func (m *Manager) Holds(ctx context.Context, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
+func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head journal.Hash) (bool, error) {
 	runs, err := m.readRuns(l.Class)
 	if err != nil {
 		return false, err
@@ -100,9 +100,9 @@ func (m *Manager) Holds(ctx context.Context, l journal.Lane, seq uint64, head jo
 }
 
 func (m *Manager) segmentHolds(
-	ctx context.Context, s *archive.Segment, l journal.Lane, seq uint64, head journal.Hash,
+	ctx context.Context, s *archive.Segment, l journal.Stream, seq uint64, head journal.Hash,
 ) (bool, error) {
-	for _, place := range s.Find(archive.Lane{Origin: string(l.Origin), Epoch: l.Epoch}, seq) {
+	for _, place := range s.Find(archive.Stream{Origin: string(l.Origin), Epoch: l.Epoch}, seq) {
 		list, err := m.readBlock(ctx, s, place.Block)
 		if err != nil {
 			return false, err

@@ -29,7 +29,7 @@ func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 
 func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
 	batch := archive.Batch{
-		Lane:     archive.Lane{Origin: string(e.Origin), Epoch: e.Epoch},
+		Lane:     archive.Stream{Origin: string(e.Origin), Epoch: e.Epoch},
 		Position: e.Position,
 		Sequence: e.First,
 		Records:  uint32(e.Records),

@@ -59,7 +59,7 @@ type Searcher struct {
 // Search implements query.Searcher.
 func (s Searcher) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
-) (uint64, *wire.Figures, error) {
+) (uint64, *wire.Aggregates, error) {
 	if q.GetStore() != query.StoreNodes {
 		return s.Next.Search(ctx, q, found)
 	}
