@@ -50,8 +50,8 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"on all\n\ndisable web": `line 3: "disable" is neither on nor off`,
 		"off":                   "line 1: off wants",
-		"on all\noff signature": `line 2: "signature" is no part`,
-		"off web/mining":        `line 1: "web/mining" is no part`,
+		"on all\noff signature": `line 2: "signature" is not a part`,
+		"off web/mining":        `line 1: "web/mining" is not a part`,
 		strings.Repeat("on all\n", SwitchesMax+1): "line 2001: more than 2000",
 	} {
 		l, err := ParseSwitches(text)

@@ -79,7 +79,7 @@ func TestBadKnowledgeIsRefused(t *testing.T) {
 		"traits: [{id: a, weight: 90, en: a, zh: a}]":                 "every file",
 		"traits: [{id: a, weight: 90, en: a, zh: a, words: [[' ']]}]": "nothing is left",
 		"traits: [{id: a, weight: 90, en: a, zh: a, facts: [evil]}]":  "want some of",
-		"families: {a: [T1]}": "no TLSH",
+		"families: {a: [T1]}": "not a TLSH",
 	} {
 		if _, err := Learn(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", text, err)

@@ -240,7 +240,7 @@ func TestMalformedPeers(t *testing.T) {
 func TestStatusesSurviveTheWire(t *testing.T) {
 	for _, want := range []error{ErrNoLeader, ErrUnknownOutcome, ledger.ErrInvalid, ErrLowSpace} {
 		s, text := errorStatus(want)
-		if err := statusError("n1", s, text); !errors.Is(err, want) || !strings.Contains(err.Error(), "n1 says") {
+		if err := statusError("n1", s, text); !errors.Is(err, want) || !strings.Contains(err.Error(), "n1 returned") {
 			t.Errorf("%v arrived as %v", want, err)
 		}
 	}

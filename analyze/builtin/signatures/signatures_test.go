@@ -225,7 +225,7 @@ func TestFaultsInTheSourceAreNamed(t *testing.T) {
 		{"标题 | ", "", ":5: a text is"},
 		{"标题", "标,题", ":4: sid 9100001: the title has"},
 		{"nocase;", "nocase", ":7: a rule is"},
-		{"nocase;", "flowbits:set,fengsui.a;", "only they"},
+		{"nocase;", "flowbits:set,fengsui.a;", "other rules must not"},
 		{" T1059", "", "technique"},
 		{"advice", "# advice", "advice is missing"},
 		{"nocase;\n", "nocase;\n" + sample[strings.Index(sample, "9100001"):], "used twice"},

@@ -39,7 +39,7 @@ func TestRefusals(t *testing.T) {
 	f(sel("{a|cidr|contains: 1.2.3.4}"), "cannot be combined")
 	f(sel("{'|cidr': 1.2.3.4}"), "need a field")
 	f(sel("{a|cidr: 1.2.3.4/33}"), `"1.2.3.4/33" is no network`)
-	f(sel("{a|gt: x}"), `5:13: "x" is no number`)
+	f(sel("{a|gt: x}"), `5:13: "x" is not a number`)
 	f(sel("{a|exists: maybe}"), "true or false")
 	f(sel("{a|re: '(x'}"), "regular expression")
 	f(sel("{a|contains: null}"), "null takes no modifier")

@@ -44,7 +44,7 @@ func TestNetBIOSSessionRequest(t *testing.T) {
 	}
 	for answer, want := range map[string]string{
 		"\x83\x00\x00\x01\x82": "refuses",
-		"SSH-2.0":              "no NetBIOS",
+		"SSH-2.0":              "not a NetBIOS",
 		"\x82":                 "EOF",
 	} {
 		if err := openSession(&scripted{answer: strings.NewReader(answer)},

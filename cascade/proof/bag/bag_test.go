@@ -54,9 +54,9 @@ func TestEveryChangeShows(t *testing.T) {
 			f["b.txt"], f[sumsFile] = nil, append(f[sumsFile], sumLine("b.txt", nil)...)
 		}),
 		"certificates of":   stranger,
-		"cut short":         archive[:len(archive)/2],
+		"truncated":         archive[:len(archive)/2],
 		"twice":             with(zip.FileHeader{Name: "a.txt"}),
-		"no plain file":     with(zip.FileHeader{Name: "x/a.txt"}),
+		"not a regular file":     with(zip.FileHeader{Name: "x/a.txt"}),
 		"more than 128 MiB": with(zip.FileHeader{Name: "bomb", UncompressedSize64: 1 << 31}),
 	} {
 		if _, err := Verify(bad, &root); err == nil || !strings.Contains(err.Error(), want) {

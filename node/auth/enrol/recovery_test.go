@@ -29,7 +29,7 @@ func TestRecoveryKeyAsPeopleCopyIt(t *testing.T) {
 		"in small letters":   {strings.ToLower(text), ""},
 		"with blanks":        {" " + strings.ReplaceAll(text, "-", "  ") + "\r\n", ""},
 		"digits for letters": {strings.NewReplacer("O", "0", "I", "1", "B", "8").Replace(text), ""},
-		"one letter wrong":   {other + text[1:], "slip of the pen"},
+		"one letter wrong":   {other + text[1:], "has a typo"},
 		"a group missing":    {text[6:], "11 groups"},
 		"nothing":            {"", "11 groups"},
 	} {

@@ -179,6 +179,12 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "Who at this site may be handed a group",
 	},
 		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
+	decisionRoutes(router, svc)
+}
+
+// decisionRoutes registers the routes that record and undo triage decisions.
+func decisionRoutes(router *api.Router, svc *Adapter) {
+	const tag = "triage"
 	// decide returns the handler for RouteOrders if wantOrder is set, and otherwise the one for RouteActs. An order is
 	// a block, an isolation or a suppression. Orders have their own route because they may need approval.
 	decide := func(wantOrder bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
