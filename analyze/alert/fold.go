@@ -44,22 +44,22 @@ type Fold struct {
 
 	maxWindows int
 	window     time.Duration
-	id         func() [16]byte
+	newID      func() [16]byte
 	emit       func(*Alert)
-	live       map[foldKey]*openWindow
+	windows    map[foldKey]*openWindow
 	order      []foldKey // by end of window
 }
 
 // NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
-	return &Fold{maxWindows: defaultMaxWindows, window: window, id: id, emit: emit, live: map[foldKey]*openWindow{}}
+	return &Fold{maxWindows: defaultMaxWindows, window: window, newID: id, emit: emit, windows: map[foldKey]*openWindow{}}
 }
 
 // Limit sets the maximum number of open windows; 0 selects the default.
-func (f *Fold) Limit(alerts int) { f.maxWindows = cmp.Or(alerts, defaultMaxWindows) }
+func (f *Fold) Limit(maxWindows int) { f.maxWindows = cmp.Or(maxWindows, defaultMaxWindows) }
 
 // Len is how many windows are open.
-func (f *Fold) Len() int { return len(f.live) }
+func (f *Fold) Len() int { return len(f.windows) }
 
 // Add processes an alert. The alerts drive the time: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
@@ -74,17 +74,17 @@ func (f *Fold) Add(a *Alert) {
 	}
 	f.Advance(a.Time)
 	key := keyOf(a)
-	if open := f.live[key]; open != nil {
+	if open := f.windows[key]; open != nil {
 		open.last = a
 		open.count += a.Count
 		return
 	}
-	if len(f.live) >= f.maxWindows {
+	if len(f.windows) >= f.maxWindows {
 		f.Passed++
 		f.emit(a)
 		return
 	}
-	f.live[key] = &openWindow{first: a, end: a.Time.Add(f.window)}
+	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.window)}
 	f.order = append(f.order, key)
 	f.emit(a)
 }
@@ -102,7 +102,7 @@ func keyOf(a *Alert) foldKey {
 // once.
 func (f *Fold) Previous(a *Alert) *Alert {
 	f.Advance(a.Time)
-	open := f.live[keyOf(a)]
+	open := f.windows[keyOf(a)]
 	if open == nil {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (f *Fold) Previous(a *Alert) *Alert {
 // Advance closes the windows that ended before now.
 func (f *Fold) Advance(now time.Time) {
 	n := 0
-	for n < len(f.order) && !now.Before(f.live[f.order[n]].end) {
+	for n < len(f.order) && !now.Before(f.windows[f.order[n]].end) {
 		f.close(f.order[n])
 		n++
 	}
@@ -129,13 +129,13 @@ func (f *Fold) Flush() {
 
 // close removes a window, and emits its summary alert if it had repeats.
 func (f *Fold) close(key foldKey) {
-	open := f.live[key]
-	delete(f.live, key)
+	open := f.windows[key]
+	delete(f.windows, key)
 	if open.count == 0 {
 		return
 	}
 	summary := *open.last
-	summary.ID = f.id()
+	summary.ID = f.newID()
 	summary.Count = open.count
 	summary.First = open.first.Time
 	summary.Last = open.last.Time
