@@ -146,7 +146,7 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 // known to return, and the highest that this response discloses in clear about a named person.
 func (e *Evaluator) classifyResponse(
 	scheme *dataclass.Scheme, call *parsedCall, v *Verdict, tally personal.Tally,
-) (known, disclosed int) {
+) (endpointGrade, disclosed int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
 		return 0, 0

@@ -104,15 +104,15 @@ const (
 
 // Tap is the detector that queues calls.
 type Tap struct {
-	targets []Target
-	missed  *atomic.Uint64
-	calls   chan *Call
-	bytes   atomic.Int64
+	targets     []Target
+	dropped     *atomic.Uint64
+	calls       chan *Call
+	queuedBytes atomic.Int64
 }
 
 // NewTap returns a Tap that counts in missed the calls that it drops because its queue is full.
-func NewTap(targets []Target, missed *atomic.Uint64) *Tap {
-	return &Tap{targets: targets, missed: missed, calls: make(chan *Call, queueCalls)}
+func NewTap(targets []Target, dropped *atomic.Uint64) *Tap {
+	return &Tap{targets: targets, dropped: dropped, calls: make(chan *Call, queueCalls)}
 }
 
 // Calls returns the queue. For a nil Tap it returns a channel that never delivers. Each received call must be passed to
@@ -125,10 +125,10 @@ func (t *Tap) Calls() <-chan *Call {
 }
 
 // Done releases the queue space of a call.
-func (t *Tap) Done(c *Call) { t.bytes.Add(-c.size()) }
+func (t *Tap) Done(c *Call) { t.queuedBytes.Add(-c.size()) }
 
 func (t *Tap) enqueue(c *Call) {
-	if t.bytes.Add(c.size()) <= queueBytesMax {
+	if t.queuedBytes.Add(c.size()) <= queueBytesMax {
 		select {
 		case t.calls <- c:
 			return
@@ -136,7 +136,7 @@ func (t *Tap) enqueue(c *Call) {
 		}
 	}
 	t.Done(c)
-	t.missed.Add(1)
+	t.dropped.Add(1)
 }
 
 // Name implements engine.Detector.
