@@ -104,6 +104,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// An anonymous call should have needed a login if it disclosed personal or sensitive data, modified data, or got a
 	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
+	// Guarded lists the words that mark a path as not public.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
 	if v.Anonymous && (len(hits) > 0 || disclosedGrade >= dataclass.Sensitive || modifies || privatePath) {
@@ -162,11 +163,13 @@ func (e *Evaluator) classifyResponse(
 		for _, column := range columnsOf(call.members) {
 			label := scheme.Classify(column)
 			class := scheme.Class(label.Class)
+			// Skip members without a class, and matches inside free text unless the response has personal identifiers.
 			if class == nil || label.Basis == dataclass.InText && tally == nil {
 				continue
 			}
 			v.Labels = append(v.Labels, label)
 			history.grade = max(history.grade, class.Grade)
+			// Form is the format of a class's values. A "*" shows that the name is masked.
 			hasPersonName = hasPersonName || class.Form == "name" && !strings.Contains(column.Values[0], "*")
 			// Count personal data that has no fixed format and is not masked. Identifiers with a format are counted in
 			// tally.
@@ -212,6 +215,7 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 	}
 	for _, p := range call.parameters {
 		stem, number, ok := splitCounter(p.value)
+		// Skip values without a counter, unnamed parameters, paging parameters, and those beyond the limit.
 		if !ok || p.words == "" || call.vocabulary.Paging.In(p.words) || tracked == maxTrackedParameters {
 			continue
 		}

@@ -20,6 +20,8 @@ func (pc *parsedCall) credentials() string {
 	collect := func(name, value string, anyName bool) {
 		value = strings.TrimSpace(strings.TrimPrefix(value, "Bearer"))
 		words := dataclass.NameOf(name)
+		// Skip placeholders and CSRF tokens. Unless anyName is set, the name must contain a credential word or end in a
+		// password word.
 		if value != "" && value != "null" && value != "undefined" && !containsAny(string(words), "csrf", "xsrf") &&
 			(anyName || pc.vocabulary.Credentials.In(words) || pc.vocabulary.Passwords.End(words)) {
 			found = append(found, value)
@@ -53,6 +55,7 @@ func (pc *parsedCall) failed() bool {
 	}
 	for _, m := range pc.members {
 		value := strings.ToLower(m.value)
+		// An empty or all-zero code also means success.
 		isSuccessCode := strings.Trim(value, "0") == "" ||
 			slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
 		switch name := strings.ReplaceAll(string(m.words), " ", ""); {
@@ -83,6 +86,7 @@ func (pc *parsedCall) loginSucceeded() bool {
 		return !pc.failed()
 	}
 	page := bytes.ToLower(decodeBody(pc.response.body))
+	// The page must set a cookie, have no password field and, if it is short, contain no error text.
 	return pc.response.headers["set-cookie"] != "" &&
 		!containsAny(string(page), "type=password", `type="password`, "type='password") &&
 		(len(page) > 1024 || !hasErrorText(string(page)))

@@ -28,9 +28,10 @@ const (
 // field is a parameter of a request or a member of a response.
 type field struct {
 	name, value string
-	words       dataclass.Name
-	inURL       bool
-	depth       int // nesting depth in JSON
+	// words is the name split into words, for matching against a vocabulary.
+	words dataclass.Name
+	inURL bool
+	depth int // nesting depth in JSON
 }
 
 type fields []field

@@ -110,7 +110,7 @@ type Tap struct {
 	queuedBytes atomic.Int64
 }
 
-// NewTap returns a Tap that counts in missed the calls that it drops because its queue is full.
+// NewTap returns a Tap that counts in dropped the calls that do not fit in its queue.
 func NewTap(targets []Target, dropped *atomic.Uint64) *Tap {
 	return &Tap{targets: targets, dropped: dropped, calls: make(chan *Call, queueCalls)}
 }
