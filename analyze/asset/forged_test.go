@@ -129,7 +129,7 @@ func TestSightingsBeyondTheLimitAreShed(t *testing.T) {
 		a = a.Next()
 		n.flow("tcp", a, addr("203.0.113.9"), 443)
 	}
-	if waiting, shed := n.Held(); waiting != 4 || shed != 2 {
+	if waiting, shed := n.QueueStats(); waiting != 4 || shed != 2 {
 		t.Errorf("%d wait, %d were shed", waiting, shed)
 	}
 	if n.enter(); n.At(a) != nil {

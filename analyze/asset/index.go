@@ -14,9 +14,9 @@ const MachinesMax = 200_000
 
 // Index holds the machines of one site.
 type Index struct {
-	byPrimary map[netip.Addr]*Machine // by their first address
-	byAddress map[netip.Addr]*Machine
-	byMark    map[string]*Machine
+	byPrimary    map[netip.Addr]*Machine // by their first address
+	byAddress    map[netip.Addr]*Machine
+	byIdentifier map[string]*Machine
 
 	udpOnly    int // machines known from datagrams alone
 	udpOnlyMax int // 0: UDPOnlyMax
@@ -25,9 +25,9 @@ type Index struct {
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
 	return &Index{
-		byPrimary: map[netip.Addr]*Machine{},
-		byAddress: map[netip.Addr]*Machine{},
-		byMark:    map[string]*Machine{},
+		byPrimary:    map[netip.Addr]*Machine{},
+		byAddress:    map[netip.Addr]*Machine{},
+		byIdentifier: map[string]*Machine{},
 	}
 }
 
@@ -54,7 +54,7 @@ func (i *Index) Set(m *Machine) {
 		i.byAddress[a] = m
 	}
 	for _, mark := range m.Marks {
-		i.byMark[mark] = m
+		i.byIdentifier[mark] = m
 	}
 }
 
@@ -74,8 +74,8 @@ func (i *Index) Remove(primary netip.Addr) {
 		}
 	}
 	for _, mark := range m.Marks {
-		if i.byMark[mark] == m {
-			delete(i.byMark, mark)
+		if i.byIdentifier[mark] == m {
+			delete(i.byIdentifier, mark)
 		}
 	}
 }
@@ -93,22 +93,22 @@ type Effect struct {
 func (i *Index) See(s Sighting) Effect {
 	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
 	atAddr := i.byAddress[s.Addr]
-	withMark := i.byMark[s.Mark]
+	withIdentifier := i.byIdentifier[s.Mark]
 	switch {
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && atAddr == nil:
 		return Effect{}
-	case atAddr == nil && withMark == nil &&
+	case atAddr == nil && withIdentifier == nil &&
 		(len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
 		return Effect{Full: true}
 	}
-	if server := contestedServer(&s, atAddr, withMark); server != nil {
+	if server := contestedServer(&s, atAddr, withIdentifier); server != nil {
 		return Effect{Contested: server}
 	}
 	// The machine to update is the one with the sighting's mark, or else the one at its address, unless the mark shows
 	// that a different machine has taken that address.
-	e := Effect{Before: withMark, Writes: map[netip.Addr]*Machine{}}
-	replaced := atAddr != nil && atAddr != withMark && atAddr.contradicts(s.Mark)
-	if withMark == nil && !replaced {
+	e := Effect{Before: withIdentifier, Writes: map[netip.Addr]*Machine{}}
+	replaced := atAddr != nil && atAddr != withIdentifier && atAddr.contradicts(s.Mark)
+	if withIdentifier == nil && !replaced {
 		e.Before = atAddr
 	}
 	u := newUpdate(e.Before, &s)

@@ -22,11 +22,11 @@ const (
 
 // Listener turns events into sightings. An event with no new information takes no lock and allocates nothing.
 type Listener struct {
-	inside func(netip.Addr) bool
-	seed   maphash.Seed
-	recent func() *[dedupSlots]atomic.Uint64
-	wake   chan struct{}
-	shed   atomic.Uint64
+	inside  func(netip.Addr) bool
+	seed    maphash.Seed
+	recent  func() *[dedupSlots]atomic.Uint64
+	wake    chan struct{}
+	dropped atomic.Uint64
 
 	mu         sync.Mutex
 	maxWaiting int
@@ -50,7 +50,7 @@ func NewListener(inside func(netip.Addr) bool) *Listener {
 func (l *Listener) Waiting() <-chan struct{} { return l.wake }
 
 // Shed returns the number of observations dropped because the queue was full. A dropped one is recorded when it recurs.
-func (l *Listener) Shed() uint64 { return l.shed.Load() }
+func (l *Listener) Shed() uint64 { return l.dropped.Load() }
 
 // Limit sets how many sightings, and how many external addresses, may wait for Drain; 0 selects the default.
 func (l *Listener) Limit(n int) {
@@ -59,8 +59,8 @@ func (l *Listener) Limit(n int) {
 	l.maxWaiting = cmp.Or(n, defaultMaxWaiting)
 }
 
-// Held returns the number of waiting sightings or external addresses, whichever is larger, and the value of Shed.
-func (l *Listener) Held() (waiting int64, shed uint64) {
+// QueueStats returns the number of waiting sightings or external addresses, whichever is larger, and the value of Shed.
+func (l *Listener) QueueStats() (waiting int64, shed uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return int64(max(len(l.sightings), len(l.external))), l.Shed()
@@ -165,7 +165,7 @@ func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !record() {
-		l.shed.Add(1)
+		l.dropped.Add(1)
 		return
 	}
 	slot.Store(hash)

@@ -128,8 +128,8 @@ func (u *update) apply() {
 	s := u.sighting
 	if s.Silent {
 		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner.
-		heard := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
-		if !u.Offline && !heard && s.Addr == u.Addr() {
+		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
+		if !u.Offline && !seenInTraffic && s.Addr == u.Addr() {
 			u.Offline = true
 			u.recordChange(Turn{What: WentOffline})
 		}
@@ -275,10 +275,10 @@ func (u *update) recordUnlessRepeat(t Turn) bool {
 func (u *update) prune() {
 	sighting := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
-		quiet := sighting.At.Sub(port.Last)
+		idle := sighting.At.Sub(port.Last)
 		missed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port) &&
 			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, port) == 0 })
-		if missed && (port.Reached || quiet > 24*time.Hour) || !port.Reached && quiet > staleAfter {
+		if missed && (port.Reached || idle > 24*time.Hour) || !port.Reached && idle > staleAfter {
 			u.recordChange(Turn{What: PortClosed, Port: port.Name(), From: port.Software()})
 			return true
 		}

@@ -110,7 +110,7 @@ func (m *Module) open(h *module.Host) error {
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
 	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
-	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.Held)
+	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.QueueStats)
 	m.Limits.Watch(limits.UDPOnlyMachines, m.Service.UDPOnlyHeld)
 	m.Counter("fengsui_asset_sightings_refused_total",
 		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)

@@ -1,0 +1,8 @@
+package asset
+
+// Held is the earlier name of [Listener.QueueStats].
+//
+// Deprecated: Use [Listener.QueueStats].
+func (l *Listener) Held() (waiting int64, shed uint64) {
+	return l.QueueStats()
+}
