@@ -83,18 +83,21 @@ func (i *Index) Remove(primary netip.Addr) {
 // Effect describes the changes that a sighting caused.
 type Effect struct {
 	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
-	Turns         []Turn
-	Writes        map[netip.Addr]*Machine // records to store, by address; nil means delete
-	Full          bool                    // the index had reached its limit
-	Contested     *Machine                // the server in whose favour a lease was ignored
+	// Turns are the entries that were added to the machine's history.
+	Turns     []Turn
+	Writes    map[netip.Addr]*Machine // records to store, by address; nil means delete
+	Full      bool                    // the index had reached its limit
+	Contested *Machine                // the server in whose favour a lease was ignored
 }
 
-// See applies a sighting, by the rules in the package comment.
+// See applies a sighting, one source's observation of one address, by the rules in the package comment. The sighting's
+// Mark is an identifier that is unique to a machine, such as "mac:…" or "agent:…".
 func (i *Index) See(s Sighting) Effect {
 	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
 	atAddr := i.byAddress[s.Addr]
 	withIdentifier := i.byIdentifier[s.Mark]
 	switch {
+	// Ignore unusable addresses, and unanswered probes (Silent) of addresses without a machine.
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && atAddr == nil:
 		return Effect{}
 	case atAddr == nil && withIdentifier == nil &&

@@ -20,7 +20,8 @@ const (
 	dedupPeriod       = 20 * time.Minute // identical observations give one sighting in this period
 )
 
-// Listener turns events into sightings. An event with no new information takes no lock and allocates nothing.
+// Listener turns events into sightings, which are observations of a machine at an address. An event with no new
+// information takes no lock and allocates nothing.
 type Listener struct {
 	inside  func(netip.Addr) bool
 	seed    maphash.Seed
@@ -85,7 +86,8 @@ type eventSummary struct {
 	clientDigest, serverDigest uint64 // hashes of the identifying fields
 	port                       uint16
 	protocol                   []byte
-	tcp, accepted, replied     bool
+	// accepted means that the server sent a SYN, and replied that it sent any packet.
+	tcp, accepted, replied bool
 }
 
 func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
@@ -141,6 +143,8 @@ func (s *eventSummary) showsService(e *event.Event) bool {
 	if e.Kind != event.KindFlow {
 		return s.tcp && e.Kind == string(s.protocol) // a transaction is read from a session that was accepted
 	}
+	// A TCP flow must have been accepted. A UDP flow needs a reply, a known protocol and a port below the ephemeral
+	// range.
 	return s.accepted || !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
 }
 
@@ -269,6 +273,7 @@ func clientSighting(e *event.Event) Sighting {
 	return Sighting{
 		Zone:  e.Text(event.ObserverIngressZone),
 		Names: []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
+		// OS is a guess from the client's own description, and Prints holds its fingerprints.
 		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
 			e.Text(event.SSHClientComments)))),
 		Prints: []string{
@@ -288,6 +293,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 		banner = e.Text(event.FTPReply)
 	}
 	service := Recognise(sanitize(string(summary.protocol)), banner)
+	// Print is the service's fingerprint.
 	service.Port, service.Transport, service.Print = summary.port,
 		"udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
 	if summary.tcp {
@@ -334,6 +340,7 @@ func (l *Listener) addLease(e *event.Event) {
 	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)},
 		func() Sighting {
 			return Sighting{
+				// Mark is an identifier that is unique to the machine.
 				Mark:   mark,
 				Leased: true,
 				Names:  []string{hostName(e.Text(event.DHCPHostname))},

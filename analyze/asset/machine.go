@@ -20,20 +20,21 @@ const (
 type Machine struct {
 	Addresses []netip.Addr `json:"addresses" doc:"the first is the one it is listed under"`
 	Leased    netip.Addr   `json:"leased,omitzero" doc:"the one it has from DHCP"`
-	Marks     []string     `json:"marks,omitempty" doc:"what tells it from all others: mac:…, instance:…, agent:…"`
-	Names     []string     `json:"names,omitempty"`
-	OS        string       `json:"os,omitempty"`
-	Prints    []string     `json:"prints,omitempty" doc:"fingerprints of it as a client: ja3:…, hassh:…, dhcp:…"`
-	Services  []OpenPort   `json:"services,omitempty" doc:"by port"`
-	Zone      string       `json:"zone,omitempty"`
-	Sources   []string     `json:"sources" enum:"traffic,scan,cloud,agent"`
-	First     time.Time    `json:"first"`
-	Last      time.Time    `json:"last"`
-	Scanned   time.Time    `json:"scanned,omitzero"`
-	Probed    Ports        `json:"probed,omitempty" doc:"TCP ports that scans have tried"`
-	Offline   bool         `json:"offline,omitempty" doc:"it did not answer the last scan, and was not seen since"`
-	UDPOnly   bool         `json:"udp_only,omitempty" doc:"known only from DHCP and other UDP, whose senders can be forged"`
-	History   []Turn       `json:"history,omitempty" doc:"the latest changes, oldest first"`
+	// Marks are identifiers that are unique to the machine.
+	Marks    []string   `json:"marks,omitempty" doc:"what tells it from all others: mac:…, instance:…, agent:…"`
+	Names    []string   `json:"names,omitempty"`
+	OS       string     `json:"os,omitempty"`
+	Prints   []string   `json:"prints,omitempty" doc:"fingerprints of it as a client: ja3:…, hassh:…, dhcp:…"`
+	Services []OpenPort `json:"services,omitempty" doc:"by port"`
+	Zone     string     `json:"zone,omitempty"`
+	Sources  []string   `json:"sources" enum:"traffic,scan,cloud,agent"`
+	First    time.Time  `json:"first"`
+	Last     time.Time  `json:"last"`
+	Scanned  time.Time  `json:"scanned,omitzero"`
+	Probed   Ports      `json:"probed,omitempty" doc:"TCP ports that scans have tried"`
+	Offline  bool       `json:"offline,omitempty" doc:"it did not answer the last scan, and was not seen since"`
+	UDPOnly  bool       `json:"udp_only,omitempty" doc:"known only from DHCP and other UDP, whose senders can be forged"`
+	History  []Turn     `json:"history,omitempty" doc:"the latest changes, oldest first"`
 }
 
 // Addr returns the machine's first address, under which it is listed.
@@ -120,9 +121,10 @@ type Turn struct {
 
 // Sighting is one source's observation of one address.
 type Sighting struct {
-	Addr     netip.Addr
-	At       time.Time
-	Source   string
+	Addr   netip.Addr
+	At     time.Time
+	Source string
+	// Mark is an identifier that is unique to the machine, such as "mac:…". It may be empty.
 	Mark     string
 	Leased   bool // the address was leased to the machine with Mark, replacing its former one
 	Names    []string

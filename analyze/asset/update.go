@@ -28,7 +28,8 @@ const (
 	staleAfter = 45 * 24 * time.Hour
 )
 
-// update makes the next version of a machine from a sighting.
+// update makes the next version of a machine from a sighting, which is one source's observation of it. Each change is
+// recorded in the machine's history as a Turn.
 type update struct {
 	*Machine
 	sighting *Sighting
@@ -105,6 +106,7 @@ func (u *update) mergeFrom(other *Machine) {
 	u.changed = true
 	u.UDPOnly = u.UDPOnly && other.UDPOnly
 	addUnique(&u.Addresses, other.Addresses...)
+	// Marks are unique identifiers, such as MAC addresses, and Prints are client fingerprints.
 	addUnique(&u.Marks, other.Marks...)
 	addUnique(&u.Names, other.Names...)
 	addUnique(&u.Prints, other.Prints...)
@@ -126,6 +128,7 @@ func byPort(a, b OpenPort) int {
 
 func (u *update) apply() {
 	s := u.sighting
+	// Silent means that the address was probed and nothing answered.
 	if s.Silent {
 		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner.
 		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
@@ -244,6 +247,7 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	if port.Protocol == "" || accept {
 		u.set(&port.Protocol, observed.Protocol)
 	}
+	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
 	if !differ(port.Print, observed.Print) ||
 		u.recordUnlessRepeat(Turn{
 			What: PrintChanged,
