@@ -62,7 +62,9 @@ func readAll(from fs.FS) ([]entry, error) {
 	return all, nil
 }
 
-// parseCategory parses the file of one category. Its errors begin with the line number.
+// parseCategory parses the file of one category. A line that begins with a sid starts an entry, which inherits the
+// values set before the first sid. Every other line is a key and a value for the current entry. Errors begin with the
+// line number.
 func parseCategory(category, text string) ([]entry, error) {
 	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
 	var all []entry
