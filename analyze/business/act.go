@@ -96,8 +96,8 @@ func (a *Act) Actor() string {
 // Reads reports whether the act returned data.
 func (a *Act) Reads() bool { return !a.Refused && (a.Verb == View || a.Verb == Export) }
 
-// Records returns the number of rows that the act affects, or 1 if it is unknown.
-func (a *Act) Records() int64 {
+// RowsOrOne returns the number of rows that the act affects, or 1 if it is unknown.
+func (a *Act) RowsOrOne() int64 {
 	if a.Counted {
 		return a.Rows
 	}

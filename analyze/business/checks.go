@@ -72,7 +72,7 @@ func (i *checkInput) checkBulkExport() *finding {
 		return nil
 	}
 	limits := &i.terms.Limits
-	rows := i.actor.exported.add(i.At, time.Hour, i.Records())
+	rows := i.actor.exported.add(i.At, time.Hour, i.RowsOrOne())
 	megabytes := i.actor.bytes.add(i.At, time.Hour, i.Bytes) >> 20
 	switch {
 	case rows >= limits.Exported:
@@ -90,9 +90,9 @@ func (i *checkInput) checkBulkExport() *finding {
 func (i *checkInput) checkTableDump() *finding {
 	switch limits := &i.terms.Limits; {
 	case i.Verb != View || i.Refused:
-	case i.Whole && (i.Sensitive && !i.Counted || i.Records() >= limits.Exported):
+	case i.Whole && (i.Sensitive && !i.Counted || i.RowsOrOne() >= limits.Exported):
 		return newFinding(TableDump, "all of %s was read, without a condition", "不带条件读取了 %s 的全部数据", i.Resource)
-	case i.Records() >= limits.Read:
+	case i.RowsOrOne() >= limits.Read:
 		return newFinding(TableDump, "%d rows in one answer; the limit is %d", "一次读取 %d 条，上限 %d 条", i.Rows, limits.Read)
 	}
 	return nil
@@ -102,7 +102,7 @@ func (i *checkInput) checkMassUpdate() *finding {
 	if i.Verb != Change || i.Refused || i.Method == "INSERT" || i.Method == "COPY" {
 		return nil
 	}
-	rows := i.Records()
+	rows := i.RowsOrOne()
 	if i.isPerson() && !i.isAnonymousPublicUser() {
 		rows = i.actor.changed.add(i.At, time.Hour, rows)
 	}
@@ -156,7 +156,7 @@ func (i *checkInput) checkVolume() *finding {
 	if !i.Reads() || i.Verb == Export || i.isAnonymousPublicUser() {
 		return nil
 	}
-	verdict, rows := i.actor.Volume.Add(i.At, float64(i.Records()), baseline.Limits{
+	verdict, rows := i.actor.Volume.Add(i.At, float64(i.RowsOrOne()), baseline.Limits{
 		LearnDays: learnDays,
 		Times:     surgeFactor,
 		Floor:     surgeFloor,

@@ -120,7 +120,7 @@ func (d *Day) count(a *Act, alerts int) {
 	switch {
 	case a.Reads():
 		u.Reads = 1
-		u.Rows = a.Records()
+		u.Rows = a.RowsOrOne()
 	case !a.Refused && (a.Verb == Change || a.Verb == Alter):
 		u.Changes = 1
 	case alerts == 0:

@@ -146,13 +146,13 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 	if len(candidates) == 0 {
 		return
 	}
-	server := Server(e)
+	server := ServerOf(e)
 	for _, system := range candidates {
 		if slices.Contains(system.Servers, server) {
 			ev.matched = append(ev.matched, system)
 		}
 	}
-	if len(ev.matched) == 0 && Answered(e) {
+	if len(ev.matched) == 0 && PortAnswered(e) {
 		for _, system := range candidates {
 			if a := system.checkOddPort(server, timeOf(e)); a != nil {
 				ev.raise(a, e, addressOf(e, event.SourceIP))
@@ -175,7 +175,7 @@ func (ev *evaluator) matchByLog(e *event.Event) {
 // raise emits an alert that refers to the event without quoting it, because the logs of business systems contain
 // citizens' records and session keys.
 func (ev *evaluator) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
-	a.Src, a.Dst = netip.AddrPortFrom(from, 0), Server(e)
+	a.Src, a.Dst = netip.AddrPortFrom(from, 0), ServerOf(e)
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}
@@ -189,16 +189,16 @@ func addressOf(e *event.Event, name event.Name) netip.Addr {
 	return netip.Addr{}
 }
 
-// Server returns the destination address and port of an event.
-func Server(e *event.Event) netip.AddrPort {
+// ServerOf returns the destination address and port of an event.
+func ServerOf(e *event.Event) netip.AddrPort {
 	port, _ := strconv.ParseUint(e.Text(event.DestinationPort), 10, 16) // 0 if missing
 	return netip.AddrPortFrom(addressOf(e, event.DestinationIP), uint16(port))
 }
 
-// Answered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports are
+// PortAnswered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports are
 // left to scan detection.
-func Answered(e *event.Event) bool {
-	return Server(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" &&
+func PortAnswered(e *event.Event) bool {
+	return ServerOf(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" &&
 		(strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
 			e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" ||
 			strings.Contains(e.Text(event.EventType), "allowed"))

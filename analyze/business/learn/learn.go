@@ -128,13 +128,13 @@ func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 func (l *Learner) Event(e *event.Event) {
 	l.Events++
 	day := business.Beijing(e.When()).Format(time.DateOnly)
-	server := business.Server(e)
+	server := business.ServerOf(e)
 	if !l.days[day] && len(l.days) >= daysMax {
 		l.Crowded++
 		return
 	}
 	l.acts = l.reader.Acts(l.acts[:0], e)
-	if server.IsValid() && business.Answered(e) {
+	if server.IsValid() && business.PortAnswered(e) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
 		if len(l.acts) > 0 && l.servers[server] != nil {
@@ -204,12 +204,12 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	switch a.Verb {
 	case business.Export:
-		p.exported.add(hour, a.Records())
+		p.exported.add(hour, a.RowsOrOne())
 		p.bytes.add(hour, a.Bytes)
 	case business.Change:
-		p.changed.add(uniquePeriod, a.Records())
+		p.changed.add(uniquePeriod, a.RowsOrOne())
 	case business.View:
-		p.read.add(uniquePeriod, a.Records())
+		p.read.add(uniquePeriod, a.RowsOrOne())
 	}
 }
 

@@ -52,7 +52,7 @@ func splitSessions(actions []action) (sessions [][]action) {
 func rowsRead(actions []action) (rows int64) {
 	for i := range actions {
 		if actions[i].Reads() {
-			rows += actions[i].Records()
+			rows += actions[i].RowsOrOne()
 		}
 	}
 	return rows
