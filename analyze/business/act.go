@@ -76,6 +76,7 @@ type Act struct {
 	Rows      int64
 	Bytes     int64
 
+	// terms are the permitted hours, networks and limits that apply to the actor.
 	terms        *Terms
 	allowedRoles []string // roles that may use the resource
 
@@ -136,6 +137,7 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 		module, action = "", module
 	}
 	a := Act{At: timeOf(e), Account: lowerAndClip(record.text[slotAccount]), terms: &s.Terms}
+	// An act needs a statement, a path, or both an action and an account.
 	if sql == "" && target == "" && (action == "" || a.Account == "") {
 		return list, false
 	}
@@ -189,6 +191,7 @@ func actionName(action string) string {
 		return action
 	}
 	end := first + at[0]
+	// A match may begin with the last letter of the action's name, which is kept.
 	if r, size := utf8.DecodeRuneInString(action[end:]); unicode.IsLetter(r) {
 		end += size
 	}
@@ -204,6 +207,7 @@ func (s *System) applyResource(a *Act, matches func(*Resource) bool) {
 		}
 		a.Resource = r.Name
 		a.Described = true
+		// Does is the verb that the description gives the resource, if any.
 		a.Verb = cmp.Or(r.Does, a.Verb)
 		a.Sensitive = r.Sensitive
 		a.allowedRoles = r.Roles
@@ -222,6 +226,7 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		base.Method = shape.Operation
 		base.Verb = sqlVerbs[shape.Operation]
 		base.Whole = shape.Whole && !truncated
+		// Out means that the statement exports rows in bulk, as COPY TO and INTO OUTFILE do.
 		if shape.Out {
 			base.Verb = Export
 		}

@@ -18,7 +18,9 @@ const (
 	surgeFloor  = 300
 )
 
-// checkInput is an act with the context that checks need.
+// checkInput is an act (one operation by a person or program) with the context that checks need. In an act, Whole means
+// that a statement affects all rows, and Counted that the number of rows is known. The terms are the permitted hours,
+// networks and limits.
 type checkInput struct {
 	*Act
 	actor   *actor
@@ -144,6 +146,7 @@ func (i *checkInput) checkAgainstPeers() *finding {
 		return nil
 	}
 	peers := i.system.peerBaseline(i.actor, i.At)
+	// Limits.Peers is the multiple of the peers' usual views at which an actor raises an alert.
 	if peers.views == 0 || float64(views) < float64(limits.Peers*peers.views)*peers.allowance(i.actor) {
 		return nil
 	}
@@ -220,6 +223,7 @@ func (i *checkInput) checkAddress() *finding {
 	}
 	// Without described networks, learn the actor's usual ones: /16 for IPv4 and /32 for IPv6.
 	network := netip.PrefixFrom(i.Address, min(i.Address.BitLen()/2, 32)).Masked()
+	// Add records the network, and reports whether it is unusual for the actor.
 	if i.Role != "" && i.actor.Networks.Add(i.At, learnDays, network.String()) {
 		return newFinding(OddAddress, "the account does not usually come from %s", "该账号平时不从 %s 访问", network)
 	}
@@ -244,6 +248,7 @@ func (i *checkInput) checkAddressCount() *finding {
 }
 
 func (i *checkInput) checkDormant() *finding {
+	// Seen is the time of the actor's latest act that was not refused.
 	if away := i.At.Sub(i.actor.Seen); i.Role != "" && !i.Refused && !i.actor.Seen.IsZero() && away > dormantAfter {
 		return newFinding(DormantAccount, "not used for %d days", "已有 %d 天未使用", int(away.Hours()/24))
 	}

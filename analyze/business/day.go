@@ -6,7 +6,8 @@ import (
 )
 
 const (
-	// usesMax bounds the uses of a day. Further ones are counted under the empty Link.
+	// usesMax bounds the Use entries of a day, of which there is one per account and resource. Further ones are counted
+	// under the empty Link.
 	usesMax = 3000
 	// daysMax bounds the days of one system that are buffered until TakeDays is called.
 	daysMax = 40
@@ -39,9 +40,10 @@ type Use struct {
 	Described bool  `json:"described,omitempty"`
 	Sensitive bool  `json:"sensitive,omitempty"`
 	Reads     int64 `json:"reads"`
-	Rows      int64 `json:"rows" doc:"read; one for each request whose log does not say"`
-	Changes   int64 `json:"changes"`
-	Alerts    int64 `json:"alerts"`
+	// Rows is the number of rows read. A request whose log gives no number counts as one.
+	Rows    int64 `json:"rows" doc:"read; one for each request whose log does not say"`
+	Changes int64 `json:"changes"`
+	Alerts  int64 `json:"alerts"`
 }
 
 // Add adds the counters of u to the day. Uses with alerts may exceed the size limit by 10%.

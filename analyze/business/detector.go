@@ -79,6 +79,7 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 			states[s.Name],
 			&site,
 			m,
+			// This is maxActors: an equal share of the overall limit, but at most 1/systemShare of it.
 			max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1),
 		}
 		for _, server := range s.Servers {
@@ -195,8 +196,8 @@ func ServerOf(e *event.Event) netip.AddrPort {
 	return netip.AddrPortFrom(addressOf(e, event.DestinationIP), uint16(port))
 }
 
-// PortAnswered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports are
-// left to scan detection.
+// PortAnswered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports
+// are left to scan detection.
 func PortAnswered(e *event.Event) bool {
 	return ServerOf(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" &&
 		(strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
@@ -221,6 +222,7 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	}
 	s := checkInput{act, w.actor(act), w.systemState, w.site, fromLog}
 	for _, check := range actChecks {
+		// A finding is dropped during the check's cooldown, or if the description turns the check off.
 		f := check(&s)
 		if f == nil || s.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue
@@ -246,6 +248,7 @@ func (w *watchedSystem) actor(act *Act) *actor {
 	who := w.actors[name]
 	if who == nil {
 		if len(w.actors) >= w.maxActors {
+			// Crowded counts evictions that are due to size limits.
 			w.memory.Crowded.Add(w.evictActors())
 		}
 		who = &actor{}
@@ -287,6 +290,7 @@ func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert 
 	}
 	q.count++
 	if q.count > maxAlertsPerHour {
+		// Withheld counts the alerts that the quota suppresses.
 		w.memory.Withheld.Add(1)
 		if q.count > maxAlertsPerHour+1 {
 			return nil

@@ -123,6 +123,7 @@ func lookupMember(name string) (headingInfo, bool) {
 	switch {
 	case ok || !nested:
 		return m, ok
+	// In operation.code, the outer name gives the meaning. A type counts only for an action.
 	case inner == "name" || inner == "code" || inner == "type":
 		m, ok = lookupHeading(outer)
 		ok = ok && (inner != "type" || m.slot == slotAction)

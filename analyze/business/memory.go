@@ -92,6 +92,7 @@ type actor struct {
 
 // countView counts one view and returns the number of views in the last hour.
 func (a *actor) countView(at time.Time) int64 {
+	// Begin a new hourly count, unless the view belongs to the latest hour or arrives late from the one before.
 	if hour := at.Unix() / 3600; len(a.Hours) == 0 || hour != a.Hour && hour != a.Hour-1 {
 		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-maxHistoryHours):], 0)
 	}
@@ -168,6 +169,7 @@ func Median(values []int64) int64 {
 // a flood of new names evicts only other new names.
 func (s *systemState) evictActors() uint64 {
 	names := slices.SortedFunc(maps.Keys(s.actors), func(x, y string) int {
+		// The number of recorded peaks measures the length of an actor's history.
 		a, b := s.actors[x], s.actors[y]
 		return cmp.Or(cmp.Compare(len(a.Volume.Peaks), len(b.Volume.Peaks)), a.Seen.Compare(b.Seen))
 	})

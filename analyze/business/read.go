@@ -61,6 +61,9 @@ func Named(list []*System, name string) *System {
 	return nil
 }
 
+// reader builds one System from a YAML document. The embedded form.Reader keeps the first error in Err: Need records
+// one at a node unless a condition holds, Members dispatches the known keys of a mapping, and Pairs iterates over
+// arbitrary keys.
 type reader struct {
 	*form.Reader
 	s        *System
@@ -136,6 +139,7 @@ func (r *reader) fields(n form.Node) {
 func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 	l := &t.Limits
 	limit := func(to *int64, upperBound int) func(form.Node) {
+		// A limit must be between 2 and upperBound.
 		return func(n form.Node) { *to = int64(r.Number(n, 2, upperBound)) }
 	}
 	maps.Copy(keys, form.Keys{

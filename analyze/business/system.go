@@ -39,7 +39,8 @@ type Terms struct {
 	WorkingDays bool           // use is permitted on working days only
 	Networks    []netip.Prefix // empty: any address
 	Limits      Limits
-	Off         []Check
+	// Off lists the checks that are disabled.
+	Off []Check
 }
 
 // Limits are the amounts at which one account raises an alert.
