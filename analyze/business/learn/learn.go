@@ -31,7 +31,7 @@ type Learner struct {
 	Events, Acts int
 	Crowded      int // times that a value was dropped because of a size limit
 
-	reader       *business.System
+	system       *business.System
 	acts         []business.Act
 	days         map[string]bool
 	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
@@ -93,7 +93,7 @@ type resource struct {
 // New returns an empty Learner.
 func New() *Learner {
 	return &Learner{
-		reader:       business.NewSystem(),
+		system:       business.NewSystem(),
 		days:         map[string]bool{},
 		sourceCounts: map[[2]string]int{},
 		servers:      map[netip.AddrPort]*daySet{},
@@ -108,7 +108,7 @@ func New() *Learner {
 
 // System returns the description that is used to read events. Fields that are set on it before the first event become
 // part of the proposal.
-func (l *Learner) System() *business.System { return l.reader }
+func (l *Learner) System() *business.System { return l.system }
 
 // getOrAdd returns the value of key, adding it if needed. If the map is full, it returns a value that is not stored.
 func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
@@ -133,7 +133,7 @@ func (l *Learner) Event(e *event.Event) {
 		l.Crowded++
 		return
 	}
-	l.acts = l.reader.Acts(l.acts[:0], e)
+	l.acts = l.system.Acts(l.acts[:0], e)
 	if server.IsValid() && business.PortAnswered(e) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
@@ -155,7 +155,7 @@ func (l *Learner) Event(e *event.Event) {
 			source = [2]string{sourceFields[i], e.TextOf(sourceFields[i])}
 		}
 		l.sourceCounts[source]++
-		for key, heading := range l.reader.GuessedFields(e) {
+		for key, heading := range l.system.GuessedFields(e) {
 			if len(l.guessed) < keysMax {
 				l.guessed[[2]string{key, heading}]++
 			}
@@ -284,23 +284,23 @@ func overlap(a, b *account) (share float64) {
 
 // proposeHours returns working hours that exclude the role's longest idle period, less a margin of one hour at each
 // end. The hours in day are always allowed, because one week does not show all overtime.
-func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
-	var open [24]bool
-	for hour := range open {
+func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Hours {
+	var allowed [24]bool
+	for hour := range allowed {
 		days := daySet{}
 		for _, who := range r.members {
 			maps.Copy(days, who.hours[hour])
 		}
 		if l.isUsual(days) {
-			open[(hour+23)%24], open[hour], open[(hour+1)%24] = true, true, true
+			allowed[(hour+23)%24], allowed[hour], allowed[(hour+1)%24] = true, true, true
 		}
-		open[hour] = open[hour] || hour*60 >= day.From && hour*60 < day.To
+		allowed[hour] = allowed[hour] || hour*60 >= defaultHours.From && hour*60 < defaultHours.To
 	}
 	var best business.Hours
 	// Go around the clock twice, to find an idle period that spans midnight.
 	for hour, run, longest := 0, 0, 0; hour < 48; hour++ {
 		run++
-		if open[hour%24] {
+		if allowed[hour%24] {
 			run = 0
 		}
 		if run > longest {

@@ -353,10 +353,10 @@ func (l *Learner) matchesOtherResource(pattern string) bool {
 	return false
 }
 
-// Again reports whether a second pass is needed because polling was found. If so, it resets everything but the polls,
+// StartSecondPass reports whether a second pass is needed because polling was found. If so, it resets everything but the polls,
 // and the caller must feed the same events again. Polling makes roles look alike, and a browser that is left open makes
 // a clerk look like a program.
-func (l *Learner) Again() bool {
+func (l *Learner) StartSecondPass() bool {
 	polls := l.Polls()
 	polled := 0
 	for _, p := range polls {
@@ -367,9 +367,9 @@ func (l *Learner) Again() bool {
 	if l.secondPass || polled == 0 || polled >= l.Acts {
 		return false
 	}
-	reader := l.reader
+	reader := l.system
 	*l = *New()
-	l.reader = reader
+	l.system = reader
 	l.polls = polls
 	l.secondPass = true
 	return true

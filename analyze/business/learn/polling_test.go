@@ -106,7 +106,7 @@ func TestPollingHidesNeitherRolesNorABulkViewer(t *testing.T) {
 	const detail = "GET /detail.do?id=N"
 	poll := timer{period: time.Minute, target: fixed("GET /msg/unreadCount.do")}
 	l := learnPolled(New(), detail, poll)
-	if !l.Again() || learnPolled(l, detail, poll).Again() {
+	if !l.StartSecondPass() || learnPolled(l, detail, poll).StartSecondPass() {
 		t.Fatal("want exactly two passes")
 	}
 	text, err := l.Propose("benefits")

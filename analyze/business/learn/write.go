@@ -47,7 +47,7 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 	l.writeSources(&b, name)
 	l.writeFields(&b)
 	l.writeNetworks(&b)
-	fmt.Fprintf(&b, "hours: %s\ndays: all  # or: working\n", l.reader.Hours)
+	fmt.Fprintf(&b, "hours: %s\ndays: all  # or: working\n", l.system.Hours)
 	l.writeRoles(&b)
 	l.writeResources(&b)
 	if _, err := business.Read("the proposal", b.Bytes()); err != nil {
@@ -88,7 +88,7 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 // writeFields writes the fields that were given or recognised, so that a person can correct them and a trace can search
 // by them.
 func (l *Learner) writeFields(b *bytes.Buffer) {
-	named := l.reader.NamedFields()
+	named := l.system.NamedFields()
 	parts := []string{}
 	for _, key := range business.FieldKeys() {
 		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
@@ -145,7 +145,7 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 		}
 		if r.program {
 			parts = append(parts, "program: true")
-		} else if hours := l.proposeHours(r, l.reader.Hours); hours != l.reader.Hours {
+		} else if hours := l.proposeHours(r, l.system.Hours); hours != l.system.Hours {
 			parts = append(parts, "hours: "+quote(hours.String()))
 		}
 		if limits := l.raisedLimits(r); len(limits) > 0 {
@@ -162,7 +162,7 @@ func (l *Learner) raisedLimits(r *role) (raised []string) {
 			raised = append(raised, fmt.Sprintf("%s: %d", name, n))
 		}
 	}
-	standard := l.reader.Limits
+	standard := l.system.Limits
 	if !r.program {
 		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.highest })
 	}

@@ -89,7 +89,7 @@ func Learn(ctx context.Context, name string, paths []string, columns Columns) (p
 		err = replay.play(ctx, paths, learner.Event)
 	}
 	// The learner asks for a second pass if it has found polling. A pipe cannot be read twice.
-	if err == nil && !replay.piped && learner.Again() {
+	if err == nil && !replay.piped && learner.StartSecondPass() {
 		err = replay.play(ctx, paths, learner.Event)
 	}
 	if err != nil {
