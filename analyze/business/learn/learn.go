@@ -213,7 +213,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 }
 
-// isUsual reports whether p has more than one day. One day is enough if the sample has fewer than three.
+// isUsual reports whether set has more than one day. One day is enough if the sample has fewer than three.
 func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || len(set) == 1 && len(l.days) < 3 }
 
 // role is a group of accounts that seem to do the same work.
@@ -283,7 +283,7 @@ func overlap(a, b *account) (share float64) {
 }
 
 // proposeHours returns working hours that exclude the role's longest idle period, less a margin of one hour at each
-// end. The hours in day are always allowed, because one week does not show all overtime.
+// end. The hours in defaultHours are always allowed, because one week does not show all overtime.
 func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Hours {
 	var allowed [24]bool
 	for hour := range allowed {

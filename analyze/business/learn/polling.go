@@ -41,7 +41,8 @@ type Poll struct {
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	// the requests stay in the statistics: they may return data or look like other requests, so a person must decide
+	// Counted means that the requests stay in the statistics. They may return data or look like other requests, so a
+	// person must decide.
 	Counted bool
 }
 
@@ -330,6 +331,8 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) string {
 	for _, p := range d.shapes[key].constant {
 		name, _, _ := strings.Cut(p, "=")
+		// Another shape may have p if it has a parameter of that name, unless its value there is constant and
+		// different.
 		shared := func(other shapeKey) bool {
 			constant := d.shapes[other].constant
 			differs := !slices.Contains(constant, p) &&
@@ -353,9 +356,9 @@ func (l *Learner) matchesOtherResource(pattern string) bool {
 	return false
 }
 
-// StartSecondPass reports whether a second pass is needed because polling was found. If so, it resets everything but the polls,
-// and the caller must feed the same events again. Polling makes roles look alike, and a browser that is left open makes
-// a clerk look like a program.
+// StartSecondPass reports whether a second pass is needed because polling was found. If so, it resets everything but
+// the polls, and the caller must feed the same events again. Polling makes roles look alike, and a browser that is left
+// open makes a clerk look like a program.
 func (l *Learner) StartSecondPass() bool {
 	polls := l.Polls()
 	polled := 0

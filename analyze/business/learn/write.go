@@ -39,6 +39,7 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 	if len(l.days) < 5 {
 		b.WriteString("# That is less than a week: hours, networks and limits are guesses.\n")
 	}
+	// Crowded counts the values that were dropped because of a size limit.
 	if l.Crowded > 0 {
 		fmt.Fprintf(&b,
 			"# %d times a day, account, network or path found no room. Are these the logs of one system?\n", l.Crowded)
@@ -189,6 +190,7 @@ func kindOf(name string) string {
 // writePolls writes the polls. They must precede the other resources, because the first match wins.
 func writePolls(b *bytes.Buffer, polls []Poll) {
 	for _, p := range polls {
+		// A poll that is Counted stays in the statistics, so it is only mentioned in a comment.
 		if p.Counted {
 			fmt.Fprintf(b,
 				"  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n",
