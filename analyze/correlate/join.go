@@ -92,7 +92,7 @@ type joiner struct {
 func Join(findings []Finding) []*Attack {
 	type sortKey struct { // kept small, because there may be a hundred thousand to sort
 		at          int64
-		rank, place int
+		rank, index int
 	}
 	order := make([]sortKey, len(findings))
 	for i := range findings {
@@ -102,11 +102,11 @@ func Join(findings []Finding) []*Attack {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), a.rank-b.rank); c != 0 {
 			return c
 		}
-		return strings.Compare(findings[a.place].ID, findings[b.place].ID)
+		return strings.Compare(findings[a.index].ID, findings[b.index].ID)
 	})
 	j := joiner{attackers: map[party]*Attack{}, progressByVictim: map[party]progress{}}
 	for _, key := range order {
-		j.assign(key.place, &findings[key.place])
+		j.assign(key.index, &findings[key.index])
 	}
 	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
 }
