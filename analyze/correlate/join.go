@@ -108,6 +108,7 @@ func Join(findings []Finding) []*Attack {
 	for _, key := range order {
 		j.assign(key.index, &findings[key.index])
 	}
+	// Findings count as an attack only if they span at least two stages.
 	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return len(a.Stages) < 2 })
 }
 

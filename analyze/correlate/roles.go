@@ -19,7 +19,9 @@ type Roles struct {
 // network.
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
-// roleContext holds the facts about an alert's two ends from which roles are decided.
+// roleContext holds the facts about an alert's two ends from which roles are decided. The embedded ruleTraits provides
+// the kind of activity and the flags inferred from the rule, such as output (it matches data that a victim sends) and
+// inbound (it matches data that a victim receives).
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
@@ -49,6 +51,7 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	}
 
 	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
+	// The rule matches a server's reaction to an exploit, so the sender is the victim.
 	if c.reaction {
 		r.Victim = alert.SideSource
 	}

@@ -50,10 +50,11 @@ type ruleTraits struct {
 	inbound    bool // matches data that a victim receives
 	reaction   bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
 	vague      bool // a match is a hint, and proves no compromise
-	success    bool
-	failure    bool
-	refusal    bool // matches a response that refuses the request
-	blind      bool // the exploit may work regardless of the response
+	// success and failure mean that the rule's class or message says that the attack succeeded, or failed.
+	success bool
+	failure bool
+	refusal bool // matches a response that refuses the request
+	blind   bool // the exploit may work regardless of the response
 }
 
 // Names of detectors in other packages.
@@ -135,6 +136,8 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
 	t.success = strings.HasPrefix(a.Class, "Successful ") && t.activity != luring ||
 		mentions("success") && !mentions("unsuccess")
+	// The rule matches a victim's output if it names a reverse shell that is not inbound, an intruder's successful
+	// command, or a response to an attack that shows success or comes from a web or SQL server.
 	t.output = mentions("reverse shell") && !t.inbound || familyActivity == intruding && t.success ||
 		isResponse && t.activity == attacking &&
 			(t.success || family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL")
