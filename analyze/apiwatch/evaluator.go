@@ -105,7 +105,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
 	// Guarded lists the words that mark a path as not public.
-	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.In(dataclass.NameOf(v.Path)) &&
+	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
 	if v.Anonymous && (len(hits) > 0 || disclosedGrade >= dataclass.Sensitive || modifies || privatePath) {
 		v.addVulnerability(NoLogin, "")
@@ -216,7 +216,7 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 	for _, p := range call.parameters {
 		stem, number, ok := splitCounter(p.value)
 		// Skip values without a counter, unnamed parameters, paging parameters, and those beyond the limit.
-		if !ok || p.words == "" || call.vocabulary.Paging.In(p.words) || tracked == maxTrackedParameters {
+		if !ok || p.words == "" || call.vocabulary.Paging.OccurIn(p.words) || tracked == maxTrackedParameters {
 			continue
 		}
 		tracked++

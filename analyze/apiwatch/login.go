@@ -23,7 +23,7 @@ func (pc *parsedCall) credentials() string {
 		// Skip placeholders and CSRF tokens. Unless anyName is set, the name must contain a credential word or end in a
 		// password word.
 		if value != "" && value != "null" && value != "undefined" && !containsAny(string(words), "csrf", "xsrf") &&
-			(anyName || pc.vocabulary.Credentials.In(words) || pc.vocabulary.Passwords.End(words)) {
+			(anyName || pc.vocabulary.Credentials.OccurIn(words) || pc.vocabulary.Passwords.MatchEnd(words)) {
 			found = append(found, value)
 		}
 	}
@@ -105,8 +105,8 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 	var secret field
 	for _, p := range pc.parameters {
 		switch {
-		case !pc.vocabulary.Passwords.End(p.words):
-			if account == "" && pc.vocabulary.Accounts.In(p.words) {
+		case !pc.vocabulary.Passwords.MatchEnd(p.words):
+			if account == "" && pc.vocabulary.Accounts.OccurIn(p.words) {
 				account = p.value
 			}
 		// The name is that of a password. Skip flags such as "remember password", and the old password of a change.
@@ -123,7 +123,7 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 func (pc *parsedCall) checkPassword(v *Verdict, account string, f field) {
 	f.value = tryDecodeBase64(f.value)
 	// A hashed or encrypted password can be neither read nor rated.
-	if dataclass.Scrambled(f.value) {
+	if dataclass.LooksHashedOrEncrypted(f.value) {
 		return
 	}
 	// Behind a gateway that terminates TLS, the sensor sees plaintext that is not visible outside. A URL is still
@@ -149,8 +149,8 @@ func tryDecodeBase64(value string) string {
 // labels such as "password": "Password".
 func (pc *parsedCall) passwordMember() string {
 	for _, m := range pc.members {
-		if pc.vocabulary.Passwords.End(m.words) && len(m.value) >= 6 && strings.ContainsAny(m.value, "0123456789") &&
-			!dataclass.Scrambled(m.value) &&
+		if pc.vocabulary.Passwords.MatchEnd(m.words) && len(m.value) >= 6 && strings.ContainsAny(m.value, "0123456789") &&
+			!dataclass.LooksHashedOrEncrypted(m.value) &&
 			!strings.ContainsFunc(m.value, func(c rune) bool { return c <= ' ' || c > '~' }) {
 			return m.name
 		}

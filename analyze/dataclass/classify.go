@@ -72,18 +72,18 @@ func (s *Scheme) Classify(column Column) Label {
 // match returns the evidence that a column is of class c, as a value of Label.Basis, and the number of matching values.
 // The basis is "" if there is none. found counts the personal numbers in the column's text.
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
-	named := c.Columns.In(name)
+	named := c.Columns.OccurIn(name)
 	inText := found[personal.Kind(c.Form)]
 	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
 	// out.
-	if !named && !c.Telling && inText == 0 || c.Unless.In(name) {
+	if !named && !c.Telling && inText == 0 || c.Unless.OccurIn(name) {
 		return "", 0
 	}
 	hidden := 0
 	for _, v := range values {
 		if c.matchesValue(v, named) {
 			matched++
-		} else if strings.Contains(v, "**") || Scrambled(v) {
+		} else if strings.Contains(v, "**") || LooksHashedOrEncrypted(v) {
 			hidden++
 		}
 	}
@@ -115,9 +115,9 @@ func (c *Class) matchesValue(value string, named bool) bool {
 	return string(kind) == c.Form && (named || !weak)
 }
 
-// Scrambled reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of 16 bytes or
+// LooksHashedOrEncrypted reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of 16 bytes or
 // more.
-func Scrambled(value string) bool {
+func LooksHashedOrEncrypted(value string) bool {
 	const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 	switch {
 	case len(value) < 24:

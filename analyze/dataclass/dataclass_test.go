@@ -78,7 +78,7 @@ func TestADocumentAddsAndReplaces(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.Classify(column("x", "DA$#")).Class != "file-number" || s.Class("phone").Grade != 2 ||
-		Builtin().Class("phone").Grade != 3 || !s.APIs.Passwords.End(NameOf("kou_ling")) {
+		Builtin().Class("phone").Grade != 3 || !s.APIs.Passwords.MatchEnd(NameOf("kou_ling")) {
 		t.Errorf("%+v", s)
 	}
 	text := s.NewText()

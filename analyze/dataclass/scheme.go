@@ -210,8 +210,8 @@ func (w Words) compile() error {
 	return nil
 }
 
-// In reports whether one of the words occurs in name.
-func (w Words) In(name Name) bool {
+// OccurIn reports whether one of the words occurs in name.
+func (w Words) OccurIn(name Name) bool {
 	for _, word := range w {
 		for before, after, found := strings.Cut(string(name),
 			word); found; before, after, found = strings.Cut(after, word) {
@@ -225,9 +225,9 @@ func (w Words) In(name Name) bool {
 	return false
 }
 
-// End reports whether name ends with one of the words. For "password", loginPassword does and passwordType does not.
-func (w Words) End(name Name) bool {
+// MatchEnd reports whether name ends with one of the words. For "password", loginPassword does and passwordType does not.
+func (w Words) MatchEnd(name Name) bool {
 	return slices.ContainsFunc(w, func(word string) bool {
-		return strings.HasSuffix(string(name), word) && Words{word}.In(name)
+		return strings.HasSuffix(string(name), word) && Words{word}.OccurIn(name)
 	})
 }
