@@ -73,6 +73,7 @@ func (s *Scheme) Classify(column Column) Label {
 // The basis is "" if there is none. found counts the personal numbers in the column's text.
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
 	named := c.Columns.OccurIn(name)
+	// Form names the built-in format of the class's values, such as a phone number.
 	inText := found[personal.Kind(c.Form)]
 	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
 	// out.
@@ -111,12 +112,13 @@ func (c *Class) matchesValue(value string, named bool) bool {
 	case formName:
 		return personal.IsName([]byte(value))
 	}
+	// weak means that the format is too common to count without a matching name.
 	kind, weak := personal.Form(value)
 	return string(kind) == c.Form && (named || !weak)
 }
 
-// LooksHashedOrEncrypted reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of 16 bytes or
-// more.
+// LooksHashedOrEncrypted reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of
+// 16 bytes or more.
 func LooksHashedOrEncrypted(value string) bool {
 	const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 	switch {
@@ -164,6 +166,7 @@ func (t *Text) searchPhrases() {
 // Labels ends the text and returns one label for each class that it holds.
 func (t *Text) Labels() (labels []Label) {
 	t.searchPhrases()
+	// Serious reports whether the text holds more than the phone numbers of a few contacts.
 	if tally := t.numbers.Tally(); tally.Serious() {
 		labels = t.scheme.LabelsOf(tally)
 	}

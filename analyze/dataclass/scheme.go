@@ -225,7 +225,8 @@ func (w Words) OccurIn(name Name) bool {
 	return false
 }
 
-// MatchEnd reports whether name ends with one of the words. For "password", loginPassword does and passwordType does not.
+// MatchEnd reports whether name ends with one of the words. For "password", loginPassword does and passwordType does
+// not.
 func (w Words) MatchEnd(name Name) bool {
 	return slices.ContainsFunc(w, func(word string) bool {
 		return strings.HasSuffix(string(name), word) && Words{word}.OccurIn(name)
