@@ -28,8 +28,8 @@ func TestSplit(t *testing.T) {
 		"pc.local":            "{ pc local} false",
 		"":                    "{  } false",
 	} {
-		if n := Split(text); fmt.Sprint(n, n.Spelt()) != want {
-			t.Errorf("%q is %v %v, want %s", text, n, n.Spelt(), want)
+		if n := Split(text); fmt.Sprint(n, n.IsScorable()) != want {
+			t.Errorf("%q is %v %v, want %s", text, n, n.IsScorable(), want)
 		}
 	}
 }

@@ -62,20 +62,20 @@ func ReadModel(text []byte) (*Model, error) {
 // ScoreName returns the log odds that a name was generated. It returns the minimum score for a name that is not
 // [Name.Spelt].
 func (m *Model) ScoreName(n Name) float64 {
-	if !n.Spelt() {
+	if !n.IsScorable() {
 		return -scoreMax
 	}
 	x := m.Measure(n)
 	return min(max(m.Score(x[:]), -scoreMax), scoreMax)
 }
 
-// FailingAbove returns the threshold for a batch of names that do not exist. Harmless names of that kind are typos, so
+// FailedBatchThreshold returns the threshold for a batch of names that do not exist. Harmless names of that kind are typos, so
 // they look odder than the names with which BatchAbove was calibrated.
-func (m *Model) FailingAbove() float64 { return (m.BatchAbove + m.NameAbove) / 2 }
+func (m *Model) FailedBatchThreshold() float64 { return (m.BatchAbove + m.NameAbove) / 2 }
 
 // Reasons lists the features that raise a name's score most, strongest first.
 func (m *Model) Reasons(n Name) (list []Feature) {
-	if !n.Spelt() {
+	if !n.IsScorable() {
 		return nil
 	}
 	x := m.Measure(n)

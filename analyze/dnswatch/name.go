@@ -61,9 +61,9 @@ func (n Name) Public() bool {
 	return !slices.Contains(nonPublicTLDs, strings.Trim(top, "0123456789"))
 }
 
-// Spelt reports whether the spelling of the label is meaningful for scoring. It is not for a Chinese name in Punycode,
+// IsScorable reports whether the spelling of the label is meaningful for scoring. It is not for a Chinese name in Punycode,
 // for example.
-func (n Name) Spelt() bool {
+func (n Name) IsScorable() bool {
 	return n.Public() && n.Label != "" && len(n.Label) <= labelMax && !strings.HasPrefix(n.Label, "xn--") &&
 		strings.Trim(n.Label, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
 }

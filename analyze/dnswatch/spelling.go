@@ -100,8 +100,8 @@ func (s *Spelling) isComplete() bool {
 		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == quadBytes
 }
 
-// surprise returns the mean surprisal of the label's symbols under the n-gram model, in bits.
-func (s *Spelling) surprise(label string, n int) float32 {
+// meanSurprisal returns the mean surprisal of the label's symbols under the n-gram model, in bits.
+func (s *Spelling) meanSurprisal(label string, n int) float32 {
 	sum := 0
 	for i := range len(label) + 1 {
 		sum += int(s.Surprise[n-1][gramIndex(label, i, n)])
@@ -149,12 +149,12 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 			longestKnownRun = max(longestKnownRun, run)
 		}
 	}
-	triples := s.surprise(label, 3)
+	triples := s.meanSurprisal(label, 3)
 	c := countChars(label)
 	return [...]float32{
 		length,
-		s.surprise(label, 1),
-		s.surprise(label, 2),
+		s.meanSurprisal(label, 1),
+		s.meanSurprisal(label, 2),
 		triples,
 		(triples - randomLetterBits) * length,
 		unknown / length,

@@ -44,7 +44,7 @@ type scored struct {
 // Add records a name. It reports whether the last Batch distinct domains look generated, and returns the one with the
 // highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
-	if !n.Spelt() || !g.seen.add(n.Domain()) {
+	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
 	}
 	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
@@ -60,7 +60,7 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 		}
 	}
 	g.batch = slices.Delete(g.batch, 0, 1)
-	return top.name, sum/Batch > m.FailingAbove()
+	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 
 // A tunnel is reported at this many bytes in this many messages, after subtracting what ordinary cloud names carry in
@@ -112,7 +112,7 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 // isEncoded reports whether a label looks like encoded data rather than words.
 func (m *Model) isEncoded(label string) bool {
 	return len(label) >= encodedMin &&
-		(m.surprise(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
+		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
 // Network returns the /16 (IPv4) or /32 (IPv6) network of an address, which is usually one provider in one region.

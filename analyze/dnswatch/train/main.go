@@ -98,7 +98,7 @@ func readWords(path string) (words []dnswatch.Name, err error) {
 func distinct(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
-		if n := dnswatch.Split(names[i]); n.Spelt() && !seen[n.Label] {
+		if n := dnswatch.Split(names[i]); n.IsScorable() && !seen[n.Label] {
 			seen[n.Label], list = true, append(list, n)
 		}
 	}

@@ -58,7 +58,7 @@ func above(scores []float64, threshold float64) (s share) {
 
 // entropy is the usual rule for generated names: bits a character of the label.
 func entropy(n dnswatch.Name) (bits float64) {
-	for i := 0; i < len(n.Label) && n.Spelt(); i++ {
+	for i := 0; i < len(n.Label) && n.IsScorable(); i++ {
 		bits -= math.Log2(float64(strings.Count(n.Label, n.Label[i:i+1]))/float64(len(n.Label))) / float64(len(n.Label))
 	}
 	return bits
@@ -75,7 +75,7 @@ func TestGeneratedNames(t *testing.T) {
 			above(corpus.Scores(all, m.ScoreName), m.NameAbove), above(batches, m.BatchAbove),
 			above(corpus.Scores(all, entropy), ruleName), above(l.Batches(entropy), ruleBatch),
 		}
-		row(title, len(all), r.names, r.batches, above(batches, m.FailingAbove()), r.ruleNames, r.ruleBatches)
+		row(title, len(all), r.names, r.batches, above(batches, m.FailedBatchThreshold()), r.ruleNames, r.ruleBatches)
 		return r
 	}
 	each := func(note string, l corpus.Lists) {
