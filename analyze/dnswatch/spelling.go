@@ -135,7 +135,7 @@ var Features = [...]Feature{
 // randomLetterBits is the surprisal of a uniformly random letter.
 const randomLetterBits = 4.7
 
-// Measure returns the features of a name that is [Name.Spelt].
+// Measure returns the features of a name, which must satisfy [Name.IsScorable].
 func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	label := n.Label
 	length := float32(len(n.Label))

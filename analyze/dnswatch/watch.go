@@ -29,7 +29,7 @@ func (r *recentSet) add(text string) bool {
 	return true
 }
 
-// Generated tracks the domains that one host fails to resolve.
+// Generated detects algorithmically generated domains (DGA) among those that one host fails to resolve.
 type Generated struct {
 	seen  recentSet
 	batch []scored
@@ -41,8 +41,9 @@ type scored struct {
 	score float64
 }
 
-// Add records a name. It reports whether the last Batch distinct domains look generated, and returns the one with the
-// highest score.
+// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. Batch is the
+// number of domains that are averaged. Add reports whether the last Batch distinct domains look generated, and returns
+// the one with the highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
 	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
@@ -63,8 +64,8 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 
-// A tunnel is reported at this many bytes in this many messages, after subtracting what ordinary cloud names carry in
-// the same time (a leaky bucket).
+// A tunnel is reported at this many bytes in this many messages. The count drains over time like a leaky bucket, to
+// allow for the random-looking host names of cloud services.
 const (
 	tunnelBytes        = 2048
 	tunnelMessages     = 20
@@ -85,6 +86,8 @@ type Tunnel struct {
 // and whether they indicate a tunnel.
 func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messages int, found bool) {
 	carried := 0
+	// Public means that the name could be registered on the Internet. Sub is the part to the left of the registered
+	// domain.
 	if n.Public() && t.seen.add(n.Sub) {
 		for label := range strings.SplitSeq(n.Sub, ".") {
 			if m.isEncoded(label) {
@@ -109,7 +112,8 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
-// isEncoded reports whether a label looks like encoded data rather than words.
+// isEncoded reports whether a long label looks like encoded data rather than words: it is hexadecimal, or is less
+// likely under the trigram model than random letters.
 func (m *Model) isEncoded(label string) bool {
 	return len(label) >= encodedMin &&
 		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
