@@ -60,19 +60,19 @@ func train(namesFile, wordsFile, python, out string) error {
 	if err != nil {
 		return err
 	}
-	ordinary := distinct(c.Train.All())
-	families := syntheticFamilies(slices.Concat(ordinary, distinct(c.Trained.All())))
+	benign := distinct(c.Train.All())
+	families := syntheticFamilies(slices.Concat(benign, distinct(c.Trained.All())))
 	for _, family := range c.Trained.Sources() {
 		families = append(families, distinct(c.Trained[family]))
 	}
-	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(ordinary, words))}
-	m.Forest, err = boost(python, trainingRows(ordinary, words, families))
+	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(benign, words))}
+	m.Forest, err = boost(python, trainingRows(benign, words, families))
 	if err != nil {
 		return err
 	}
 	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)
 	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), batchFalsePositiveRate)
-	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(ordinary),
+	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(benign),
 		len(c.Trained), m.NameAbove, m.BatchAbove)
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
@@ -129,10 +129,10 @@ func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 
 // trainingRows returns rows of label, weight and features. Each name is measured with a Spelling that was learnt
 // without it, as an unseen name will be.
-func trainingRows(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
+func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
 		rest := slices.Clone(words)
-		for i, n := range ordinary {
+		for i, n := range benign {
 			if i%folds != fold {
 				rest = append(rest, n)
 			}
@@ -144,7 +144,7 @@ func trainingRows(ordinary, words []dnswatch.Name, families [][]dnswatch.Name) (
 				rows = append(rows, append([]float32{label, weight}, x[:]...))
 			}
 		}
-		add(ordinary, 0, 1)
+		add(benign, 0, 1)
 		for _, family := range families {
 			add(family, 1, min(1, familyWeight/float32(len(family))))
 		}
