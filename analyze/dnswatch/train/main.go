@@ -60,6 +60,8 @@ func train(namesFile, wordsFile, python, out string) error {
 	if err != nil {
 		return err
 	}
+	// Train and Calibrate are partitions of the benign names. Trained holds the malware families that are used for
+	// training.
 	benign := distinct(c.Train.All())
 	families := syntheticFamilies(slices.Concat(benign, distinct(c.Trained.All())))
 	for _, family := range c.Trained.Sources() {
@@ -70,6 +72,7 @@ func train(namesFile, wordsFile, python, out string) error {
 	if err != nil {
 		return err
 	}
+	// NameAbove and BatchAbove are the scores above which one name, or a batch of names, counts as generated.
 	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)
 	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), batchFalsePositiveRate)
 	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(benign),
@@ -144,6 +147,7 @@ func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (ro
 				rows = append(rows, append([]float32{label, weight}, x[:]...))
 			}
 		}
+		// The label is 0 for a benign name and 1 for a generated one.
 		add(benign, 0, 1)
 		for _, family := range families {
 			add(family, 1, min(1, familyWeight/float32(len(family))))
