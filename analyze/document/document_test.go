@@ -13,7 +13,7 @@ import (
 
 func mustRead(t *testing.T, text string) *File {
 	t.Helper()
-	f, err := Read(strings.NewReader(text), Foreign())
+	f, err := Read(strings.NewReader(text), UntrustedLimits())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestWhatNobodyTookIsReported(t *testing.T) {
 		item.Text("its name")
 		item.Time("when")
 	}
-	f.Losses.Unread(f.Root)
+	f.Losses.AddUnread(f.Root)
 	if got, want := f.Losses.List(),
 		[]Loss{{"items/deep", NotRead, 3, ""}, {"items/when", NotRead, 1, ""}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
@@ -128,7 +128,7 @@ func FuzzRead(f *testing.F) {
 		}
 		var left Losses
 		file.Root.Skip(".")
-		if left.Unread(file.Root); len(left.List()) > 0 {
+		if left.AddUnread(file.Root); len(left.List()) > 0 {
 			t.Errorf("all was taken, yet %v", left.List())
 		}
 	})

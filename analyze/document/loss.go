@@ -69,9 +69,9 @@ func (l *Losses) List() []Loss {
 	return list
 }
 
-// Unread counts the values below n that were not read. A subtree that is entirely unread is listed once. It records no
+// AddUnread counts the values below n that were not read. A subtree that is entirely unread is listed once. It records no
 // examples, because scanners write their passwords into their reports.
-func (l *Losses) Unread(n *Node) { l.unread(n, "") }
+func (l *Losses) AddUnread(n *Node) { l.unread(n, "") }
 
 func (l *Losses) unread(n *Node, path string) {
 	unreadCount, anyRead := 0, false

@@ -76,7 +76,7 @@ func (n *Node) First(paths string) *Node {
 func (n *Node) Has(names string) bool {
 	for _, member := range n.All(".") {
 		for _, c := range member.children {
-			if Named(c.Name, names) {
+			if NameMatches(c.Name, names) {
 				return true
 			}
 		}
@@ -132,7 +132,7 @@ func (n *Node) Texts(paths string) []string {
 // Bool reads a boolean: true, yes or 1, or false, no or 0.
 func (n *Node) Bool(paths string) bool {
 	yes, _ := Take(n, paths, func(s string) (bool, bool) {
-		return Named(s, "true|yes|1"), Named(s, "true|yes|1|false|no|0")
+		return NameMatches(s, "true|yes|1"), NameMatches(s, "true|yes|1|false|no|0")
 	})
 	return yes
 }
@@ -192,7 +192,7 @@ func (n *Node) Value() any {
 	case shapeObject:
 		object := make(map[string]any, len(n.children))
 		for _, c := range n.children {
-			if _, twice := object[c.Name]; !twice {
+			if _, duplicate := object[c.Name]; !duplicate {
 				object[c.Name] = c.Value()
 			}
 		}
@@ -202,8 +202,8 @@ func (n *Node) Value() any {
 	}
 }
 
-// Named reports whether name is one of names, which are joined by "|".
-func Named(name, names string) bool {
+// NameMatches reports whether name is one of names, which are joined by "|".
+func NameMatches(name, names string) bool {
 	for other := range strings.SplitSeq(names, "|") {
 		if sameName(name, other) {
 			return true

@@ -12,7 +12,7 @@ type Header []string
 
 // Has reports whether one of names, joined by "|", is a column.
 func (h Header) Has(names string) bool {
-	return slices.ContainsFunc(h, func(column string) bool { return Named(column, names) })
+	return slices.ContainsFunc(h, func(column string) bool { return NameMatches(column, names) })
 }
 
 // Table reads the file with package table and sets Root to the list of its rows. Each sheet is read from the first line

@@ -22,8 +22,8 @@ type Limits struct {
 	Rows   int // of a workbook; 0 means the same as Values
 }
 
-// Foreign returns the limits for an untrusted file.
-func Foreign() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_000} }
+// UntrustedLimits returns the limits for an untrusted file.
+func UntrustedLimits() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_000} }
 
 // ErrTooLarge is the error for input that exceeds a limit.
 var ErrTooLarge = table.ErrTooLarge

@@ -113,7 +113,7 @@ func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, erro
 type limitedBuffer []byte
 
 func (b *limitedBuffer) Write(p []byte) (int, error) {
-	if limit := document.Foreign().Bytes; int64(len(*b)+len(p)) > limit {
+	if limit := document.UntrustedLimits().Bytes; int64(len(*b)+len(p)) > limit {
 		return 0, fmt.Errorf("%w: more than %d MiB; convert it in parts", document.ErrTooLarge, limit>>20)
 	}
 	*b = append(*b, p...)

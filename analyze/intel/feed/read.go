@@ -76,7 +76,7 @@ func readOne(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading,
 }
 
 func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
-	file, err := document.ReadText(r, document.Foreign())
+	file, err := document.ReadText(r, document.UntrustedLimits())
 	if err == nil {
 		err = checkSize(file.Text)
 	}
@@ -146,7 +146,7 @@ func checkSize(text []byte) error {
 			depth--
 		}
 	}
-	if limit := document.Foreign().Values; values > limit {
+	if limit := document.UntrustedLimits().Values; values > limit {
 		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	// Also count nested indicators, by a key that each has: "pattern" in STIX and "to_ids" in MISP.
@@ -166,7 +166,7 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 	case isTable:
 		r.Format = CSV
 		r.Table = file.Summary
-		file.Losses.Unread(file.Root)
+		file.Losses.AddUnread(file.Root)
 	case len(file.Mapping) == 0 && rows.Headless(file.Text):
 		r.Format = CSV
 	case len(file.Mapping) == 0 && rows.List(string(file.Text)):
@@ -204,6 +204,6 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 		return ErrUnknown
 	}
 	readTree(file.Root, c, &file.Losses)
-	file.Losses.Unread(file.Root)
+	file.Losses.AddUnread(file.Root)
 	return nil
 }

@@ -238,7 +238,7 @@ func (r *Reader) isTypeWord(text string) bool {
 }
 
 func isBlank(text string) bool {
-	return strings.Trim(text, " -/—－") == "" || document.Named(text, "无|暂无|n/a|none|null")
+	return strings.Trim(text, " -/—－") == "" || document.NameMatches(text, "无|暂无|n/a|none|null")
 }
 
 // emptyRow reports a row without a value. If another column has one, the cells may have shifted.
@@ -313,7 +313,7 @@ func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
 	}
 	until := timeIn(row, untilColumns, threat.China)
 	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) &&
-		!document.Named(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
+		!document.NameMatches(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
 		r.skip("expiry", "not a date such as 2026-01-05", text)
 		row.Skip(".")
 		return nil
@@ -361,8 +361,8 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 		switch {
 		case r.markColumns[n.Name]:
 			n.Skip(".")
-			yes := document.Named(text, "是|可|可以")
-			no := document.Named(text, "否")
+			yes := document.NameMatches(text, "是|可|可以")
+			no := document.NameMatches(text, "否")
 			// A yes or no that allows sharing adds no mark.
 			if yesForbids := yesForbidsSharing.MatchString(n.Name); yes && !yesForbids &&
 				yesAllowsSharing.MatchString(n.Name) || no && yesForbids {
@@ -370,14 +370,14 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			}
 			tlp, _ := threat.ParseMark(text)
 			o.Mark(tlp, text, r.losses)
-		case document.Named(n.Name, tagColumns):
+		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
 				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&
 					!slices.Contains(o.Texts("labels"), tag) {
 					o.Mark(threat.MarkOfTag(tag), tag, r.losses)
 				}
 			}
-		case document.Named(n.Name, descriptionColumns) && !isASCII(text):
+		case document.NameMatches(n.Name, descriptionColumns) && !isASCII(text):
 			o.Mark(threat.MarkOfTag(text), text, r.losses)
 		default:
 			o.Mark(threat.MarkInText(text), text, r.losses)

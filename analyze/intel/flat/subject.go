@@ -66,7 +66,7 @@ func (r *Reader) isCleared(row *document.Node) bool {
 			// is active.
 			words += "|正常|安全"
 		}
-		if document.Named(document.Fold(n.Peek(".")), words) {
+		if document.NameMatches(document.Fold(n.Peek(".")), words) {
 			return true
 		}
 	}

@@ -35,7 +35,7 @@ var components = []component{
 
 func componentNamed(name string) *component {
 	for i, c := range components {
-		if document.Named(name, c.name) || document.Named(name, c.list) || document.Named(name, c.aliases) {
+		if document.NameMatches(name, c.name) || document.NameMatches(name, c.list) || document.NameMatches(name, c.aliases) {
 			return &components[i]
 		}
 	}

@@ -38,7 +38,7 @@ func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 			inner = member
 		}
 		for _, child := range member.Children() {
-			if len(child.Children()) > 0 && !document.Named(child.Name, "extension|extensions|relations|object") {
+			if len(child.Children()) > 0 && !document.NameMatches(child.Name, "extension|extensions|relations|object") {
 				walk(child, inner, visit)
 			}
 		}
@@ -173,7 +173,7 @@ func (e *entry) keepUnknownFields() {
 	for _, child := range e.node.Children() {
 		holdsComponent := false
 		walk(child, nil, func(*node, *component, *node) { holdsComponent = true })
-		if !holdsComponent && !document.Named(child.Name, known) {
+		if !holdsComponent && !document.NameMatches(child.Name, known) {
 			rest[child.Name] = child.Value()
 			e.mentions = append(e.mentions, child.Texts(".|idref|id|value")...)
 		}
@@ -186,7 +186,7 @@ func (e *entry) keepUnknownFields() {
 // readObservables collects the values of which any one is a match. An indicator has typed values in its expression or
 // in itself, and an observation has equality tests in a single object. Values combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
-	if kind.name == "indicator" && !document.Named(e.node.Peek("operator|"+expression+"/operator"), "and") {
+	if kind.name == "indicator" && !document.NameMatches(e.node.Peek("operator|"+expression+"/operator"), "and") {
 		for _, n := range e.node.All(expression + "|.") {
 			name := n.Text("type|类型")
 			value := n.Text("value|值")
@@ -202,11 +202,11 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 		return
 	}
 	values := groups[0].All("value")
-	if len(values) > 1 && !document.Named(groups[0].Peek("relationship"), "or") {
+	if len(values) > 1 && !document.NameMatches(groups[0].Peek("relationship"), "or") {
 		return
 	}
 	for _, n := range values {
-		if !document.Named(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
+		if !document.NameMatches(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
 			continue
 		}
 		// A field's name is its kind, except that "value" has the kind in object_type, and "record" holds an IP

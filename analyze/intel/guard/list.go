@@ -36,7 +36,7 @@ const (
 // Read adds a warning list: MISP's JSON, or a text with one value per line. A list that is only partly usable is
 // rejected, because it would protect less than its user expects.
 func (g *Guard) Read(name string, r io.Reader) error {
-	file, err := document.Read(r, document.Foreign())
+	file, err := document.Read(r, document.UntrustedLimits())
 	if err != nil {
 		return err
 	}

@@ -135,7 +135,7 @@ var words = regexp.MustCompile(`[a-z0-9]+`)
 func ParseConfidence(s string) (int, bool) {
 	// Each key lists alternative names, separated by "|".
 	for grade, n := range map[string]int{"low|低": 15, "medium|med|中": 50, "high|高": 85} { // STIX 2.1, appendix A
-		if document.Named(s, grade) {
+		if document.NameMatches(s, grade) {
 			return n, true
 		}
 	}
@@ -149,6 +149,6 @@ func ParseConfidence(s string) (int, bool) {
 // ParseSeverity reads 1 to 4, or a word.
 func ParseSeverity(s string) (int, bool) {
 	grades := []string{"1|critical|危急|严重", "2|high|高危|高", "3|medium|中危|中", "4|low|低危|低"}
-	i := slices.IndexFunc(grades, func(grade string) bool { return document.Named(s, grade) })
+	i := slices.IndexFunc(grades, func(grade string) bool { return document.NameMatches(s, grade) })
 	return i + 1, i >= 0
 }

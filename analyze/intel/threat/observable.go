@@ -69,7 +69,7 @@ const (
 )
 
 func (k kind) hasName(name string) bool {
-	return document.Named(name, k.name) || document.Named(name, k.aliases)
+	return document.NameMatches(name, k.name) || document.NameMatches(name, k.aliases)
 }
 
 // IsKind reports whether name is the name of a kind, or one of the aliases that feeds use.

@@ -136,7 +136,7 @@ func TestAYearOfNVDMayBeLargerThanAFileThatIsReadWhole(t *testing.T) {
 	c := New()
 	if _, err := c.Read(&year{
 		records: records,
-		padding: `"` + strings.Repeat("x", int(document.Foreign().Bytes)/256) + `"`,
+		padding: `"` + strings.Repeat("x", int(document.UntrustedLimits().Bytes)/256) + `"`,
 	}); err != nil || c.Len() != records {
 		t.Error(c.Len(), err)
 	}

@@ -38,7 +38,7 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 		_, _ = in.Discard(len(head) - len(start)) // these bytes are in the buffer
 		return c.readNVD(in)
 	}
-	file, err := document.ReadText(in, document.Limits{Bytes: document.Foreign().Bytes, Values: valuesMax})
+	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: valuesMax})
 	if err != nil {
 		return nil, err
 	}

@@ -91,7 +91,7 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 		f := r.fill(vuln.Finding{}, item, acunetix360Item)
 		f.Host = cmp.Or(f.Host, site.Host)
 		for _, parameter := range item.All("HttpRequest/Parameters|HttpRequest/Parameters/Parameter") {
-			if document.Named(parameter.Text("Vulnerable"), "true|vulnerable") {
+			if document.NameMatches(parameter.Text("Vulnerable"), "true|vulnerable") {
 				f.Component = parameter.Text("Name")
 			}
 		}

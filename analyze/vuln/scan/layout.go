@@ -208,7 +208,7 @@ func (l *layout) parseSeverity(s string) (vuln.Severity, bool) {
 	if n, err := strconv.Atoi(s); err == nil && n >= 0 && n < len(l.levels) {
 		return l.levels[n], true
 	}
-	i := slices.IndexFunc(severityWords[:], func(words string) bool { return document.Named(s, words) })
+	i := slices.IndexFunc(severityWords[:], func(words string) bool { return document.NameMatches(s, words) })
 	return vuln.Severity(i), i >= 0
 }
 
@@ -223,7 +223,7 @@ var statusWords = map[vuln.Status]string{
 // parseStatus reads a word, or the last of a list such as "Present, FalsePositive".
 func parseStatus(s string) (vuln.Status, bool) {
 	for status, words := range statusWords {
-		if document.Named(s[strings.LastIndexByte(s, ',')+1:], words) {
+		if document.NameMatches(s[strings.LastIndexByte(s, ',')+1:], words) {
 			return status, true
 		}
 	}

@@ -52,7 +52,7 @@ func nexposeXML(r *reader, top *node) {
 			id := strings.ToLower(test.Peek("id"))
 			if _, ok := parseStatus(test.Peek("status")); !ok {
 				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") ||
-					document.Named(status, "superseded|overridden-vulnerable-version") {
+					document.NameMatches(status, "superseded|overridden-vulnerable-version") {
 					r.losses.Add("test", "has no result: "+status, id)
 				} else {
 					r.addUnreadable("test", "failed, or has an unknown result", id+" "+status)

@@ -113,7 +113,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	for _, skip := range t.Summary.Skipped {
 		switch {
 		case skip.Code != table.SkipSheet && skip.Code != table.SkipHidden:
-		case document.Named(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
+		case document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
 		default:
 			r.addGap("sheet", "was left out", skip.Sheet)
@@ -133,7 +133,7 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 			hasTitle = true
 		case "title":
 			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
-			hasTitle = hasTitle || !document.Named(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
+			hasTitle = hasTitle || !document.NameMatches(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
 				slices.ContainsFunc(t.Rows, isRated)
 		case "id":
 			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
@@ -189,7 +189,7 @@ var statusWordsZH = map[vuln.Status]string{
 
 func plainStatus(s string) (vuln.Status, bool) {
 	for status, words := range statusWordsZH {
-		if document.Named(document.FoldName(s), words) {
+		if document.NameMatches(document.FoldName(s), words) {
 			return status, true
 		}
 	}
@@ -198,7 +198,7 @@ func plainStatus(s string) (vuln.Status, bool) {
 
 // rowStatus parses a row's status, including a yes or no under a heading such as 是否修复.
 func (r *reader) rowStatus(row table.Row) vuln.Status {
-	if document.Named(document.Heading(row.Heading("status")), isFixedHeadings) {
+	if document.NameMatches(document.Heading(row.Heading("status")), isFixedHeadings) {
 		switch document.Fold(cell(row, "status")) {
 		case "是":
 			return vuln.Fixed

@@ -111,9 +111,9 @@ func qualysResult(r *reader, f vuln.Finding, n *node) {
 	switch kind := cmp.Or(n.Text("TYPE"), n.Name); {
 	case n.Bool("IGNORED|IS_IGNORED"):
 		f.Status = vuln.Dismissed
-	case document.Named(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
+	case document.NameMatches(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
 		f.Status = vuln.Potential
-	case document.Named(kind, "Ig|Info|Service|Information Gathered"): // their levels use a different scale
+	case document.NameMatches(kind, "Ig|Info|Service|Information Gathered"): // their levels use a different scale
 		f.Severity = vuln.Info
 	}
 	r.add(f)

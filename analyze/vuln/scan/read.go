@@ -87,7 +87,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 			from = source
 		}
 	}
-	limits := document.Foreign()
+	limits := document.UntrustedLimits()
 	limits.Rows = table.RowsDefault
 	file, err = document.ReadText(from, limits)
 	if err != nil {
@@ -118,7 +118,7 @@ func (r *reader) tree(file *document.File) {
 		switch {
 		case file.Syntax == document.XML:
 			for _, root := range top.Children() {
-				if !document.Named(root.Name, f.signature) {
+				if !document.NameMatches(root.Name, f.signature) {
 					r.addUnreadable("part", "is of another report", root.Name)
 				}
 			}
@@ -130,7 +130,7 @@ func (r *reader) tree(file *document.File) {
 			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
-	file.Losses.Unread(file.Root)
+	file.Losses.AddUnread(file.Root)
 }
 
 // text reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
@@ -237,7 +237,7 @@ func (r *reader) scannerTable(file *document.File) bool {
 		}
 		first.read(r, row)
 	}
-	file.Losses.Unread(file.Root)
+	file.Losses.AddUnread(file.Root)
 	if file.Summary.Format == "csv" { // the tree does not distinguish a missing cell from an empty one
 		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{
 			IsHeader: func(h []string) bool { return isHeader(h) },

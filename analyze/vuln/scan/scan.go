@@ -247,7 +247,7 @@ func (r *reader) failed(message string) {
 // checkFinished checks the state of a scan, if the report has one. Any state but the tool's word for finished is a
 // failure.
 func (r *reader) checkFinished(state, finished string) {
-	if state != "" && !document.Named(state, finished) {
+	if state != "" && !document.NameMatches(state, finished) {
 		r.failed("its state is " + state)
 	}
 }

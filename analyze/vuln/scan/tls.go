@@ -42,7 +42,7 @@ func testsslResult(r *reader, at vuln.Finding, n *node) {
 	if f.Check != "" {
 		f.Title = fmt.Sprintf("%s: %.100s", f.Check, f.Evidence)
 	}
-	if document.Named(n.Peek("severity"), "WARN|FATAL") { // these are about the scan, not about the server
+	if document.NameMatches(n.Peek("severity"), "WARN|FATAL") { // these are about the scan, not about the server
 		r.failed(f.Title)
 		f.Severity = vuln.Info
 	}
@@ -186,7 +186,7 @@ func sslyzeServer(r *reader, at vuln.Finding, commands *node) {
 	for _, result := range commands.All(
 		"*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {
 		for _, c := range sslyzeChecks {
-			if value := result.Text(c.path); document.Named(value, c.bad) {
+			if value := result.Text(c.path); document.NameMatches(value, c.bad) {
 				add(c.title, c.id, c.severity, []string{result.First(c.path).Name + ": " + value})
 			}
 		}

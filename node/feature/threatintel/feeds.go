@@ -132,7 +132,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
-	client := doc.Open(document.Foreign().Bytes)
+	client := doc.Open(document.UntrustedLimits().Bytes)
 	defer client.Close()
 	if doc.Kind == KindWarnings {
 		d.list, _, err = client.Get(ctx, doc.URL, "")

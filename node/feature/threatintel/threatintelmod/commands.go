@@ -90,7 +90,7 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 			content, _, err = feed.Write(feed.STIX, all, nil)
 		}
 	} else {
-		content, err = command.ReadInput(e, name, document.Foreign().Bytes)
+		content, err = command.ReadInput(e, name, document.UntrustedLimits().Bytes)
 	}
 	if err == nil && pack && len(content) > IntelFileBytesMax {
 		var packed bytes.Buffer

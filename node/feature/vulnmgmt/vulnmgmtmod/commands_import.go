@@ -223,7 +223,7 @@ func printVulnerabilities(
 // errors.
 func compressReport(r io.Reader) ([]byte, error) {
 	in := bufio.NewReader(r)
-	limit := document.Foreign().Bytes
+	limit := document.UntrustedLimits().Bytes
 	var out bytes.Buffer
 	var to io.Writer = &out
 	gz := gzip.NewWriter(&out)
