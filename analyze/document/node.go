@@ -28,8 +28,9 @@ type Node struct {
 	text     string
 	children []*Node
 	shape    shape
-	read     bool
-	row      int32 // row number in a table; Name is then the sheet
+	// read is set once a method has consumed the value.
+	read bool
+	row  int32 // row number in a table; Name is then the sheet
 }
 
 // All finds the nodes at a path.
@@ -202,7 +203,7 @@ func (n *Node) Value() any {
 	}
 }
 
-// NameMatches reports whether name is one of names, which are joined by "|".
+// NameMatches reports whether name is one of names, which are joined by "|". It ignores ASCII case and punctuation.
 func NameMatches(name, names string) bool {
 	for other := range strings.SplitSeq(names, "|") {
 		if sameName(name, other) {
@@ -212,6 +213,7 @@ func NameMatches(name, names string) bool {
 	return false
 }
 
+// sameName reports whether two names are equal, ignoring ASCII case, spaces and punctuation.
 func sameName(a, b string) bool {
 	for {
 		var x, y byte

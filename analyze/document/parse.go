@@ -52,6 +52,7 @@ var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 // parseJSON reads one value, or several one after the other.
 func (f *File) parseJSON() error {
 	text := f.Text
+	// Repair masscan's output by dropping the dangling end and closing the list.
 	if end := danglingEnd.Find(text[max(0, len(text)-64):]); end != nil {
 		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")),
 			[]byte("]"))
@@ -119,6 +120,7 @@ func (f *File) parseXML() error {
 	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
+	// Losses records the data that is dropped from the import.
 	for i, c := range f.Text { // scanners copy banners verbatim
 		if c < ' ' && c != '\t' && c != '\n' && c != '\r' {
 			f.Text[i] = ' '

@@ -99,6 +99,7 @@ func (f *File) Parse() (err error) {
 	return err
 }
 
+// unpack reads all of r, and decompresses it if it is gzipped. It fails if the result exceeds bytesMax.
 func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 	size := sizeOf(r)
 	buffered := bufio.NewReader(r)
