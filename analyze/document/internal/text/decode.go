@@ -69,9 +69,9 @@ var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|wind
 // bytes over a declared encoding, because files are often saved again with the old declaration.
 func Convert(raw []byte) (text []byte, name string, bad int) {
 	var from encoding.Encoding
-	order, wide := utf16Order(raw)
+	order, isUTF16 := utf16Order(raw)
 	switch valid := utf8.Valid(raw); {
-	case wide:
+	case isUTF16:
 		name = "UTF-16"
 		from = unicode.UTF16(order, unicode.UseBOM)
 	case valid && !isGBKValidAsUTF8(raw):
@@ -101,15 +101,15 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
 		return order, false
 	}
-	ascii := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || b >= ' ' && b < 0x7f }
+	isASCII := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || b >= ' ' && b < 0x7f }
 	little, big := 0, 0
 	for i := 0; i < len(sample); i += 2 {
 		switch a, b := sample[i], sample[i+1]; {
 		case a == 0 && b == 0:
 			return order, false
-		case b == 0 && ascii(a):
+		case b == 0 && isASCII(a):
 			little++
-		case a == 0 && ascii(b):
+		case a == 0 && isASCII(b):
 			big++
 		}
 	}
