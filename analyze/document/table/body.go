@@ -115,14 +115,14 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 
 // isFooter reports whether r is a total, a note or a signature line. first is the index of its first non-empty cell.
 // After such a row (afterNote), a single numbered cell also counts, because it continues the note.
-func isFooter(r record, first int, afterNote bool) bool {
+func isFooter(r record, first int, afterFooter bool) bool {
 	cell := r.cells[first]
 	// Fast path: an ASCII footer begins with "grand total", "subtotal", "total", "note" or a parenthesis.
-	if cell[0] < 0x80 && !afterNote && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
+	if cell[0] < 0x80 && !afterFooter && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
 		return false
 	}
 	cell = text.FoldName(text.Fold(truncateCell(cell)))
-	return footer.MatchString(cell) || afterNote && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
+	return footer.MatchString(cell) || afterFooter && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
 }
 
 // addRow passes a data row to the caller. It records example values, and sets the row's Fault if its cells may be
