@@ -43,6 +43,7 @@ func (sc *scan) newLayout(headings []string) *layout {
 		columns: make([]int, len(named)),
 	}
 	l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named)
+	// IsHeader is set if the caller recognizes the heading row itself.
 	if sc.IsHeader != nil {
 		l.ambiguityErr = nil // the caller chooses its columns
 	}
@@ -114,7 +115,7 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 }
 
 // isFooter reports whether r is a total, a note or a signature line. first is the index of its first non-empty cell.
-// After such a row (afterNote), a single numbered cell also counts, because it continues the note.
+// After such a row (afterFooter), a single numbered cell also counts, because it continues the note.
 func isFooter(r record, first int, afterFooter bool) bool {
 	cell := r.cells[first]
 	// Fast path: an ASCII footer begins with "grand total", "subtotal", "total", "note" or a parenthesis.
@@ -156,12 +157,14 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 				l.columns[i] = sc.summary.addColumn(truncateCell(l.raw[i]), l.fields[i])
 			}
 			sc.addExample(l.columns[i], cell)
+			// A spreadsheet error value spoils the row only in a column that the caller reads.
 			if IsErrorValue(cell) && (l.fields[i] != "" || sc.IsHeader != nil && l.renamed[i] != LeftOut) {
 				row.Fault = cmp.Or(row.Fault, errorFault(l.raw[i], cell))
 			}
 		}
 	}
 	isShort := isCSV && len(r.cells) < len(l.raw)
+	// A short last row without a line end was probably cut off, provided that all earlier rows were complete.
 	if isShort && r.unterminated && !l.ragged && l.rows > 0 {
 		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
 	}

@@ -13,7 +13,7 @@ const (
 	retriesMax = 1000    // after this many stray quotes, no retry spans lines; each may read to the end of the file
 )
 
-// QuoteFault is the Fault of a row with a quote that is not closed, or that closes too early.
+// QuoteFault is the Row.Fault, the reason to distrust a row, for a quote that is not closed or that closes too early.
 const QuoteFault = "a quote is out of place, so cells or rows may have run together"
 
 // csvReader differs from encoding/csv in that a stray quote spoils only one row, not the following ones.
@@ -42,6 +42,7 @@ func (c *csvReader) next() (record, bool) {
 	case c.comments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
 		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
+		// A comment near the top that is followed by rows may hold their headings.
 		r.aboveRows = c.number <= titlesMax && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
 		r.cells = strings.Split(line, c.separator)
@@ -71,6 +72,8 @@ func (c *csvReader) beginsWithRow(s string) bool {
 // splitting at every separator. The last two report QuoteFault.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.split(c.rest, false)
+	// Accept the strict reading if it stays within the line, or if the lines that it spans do not look like separate
+	// rows.
 	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
 		return cells, rest, ""
 	}

@@ -19,6 +19,8 @@ type match struct {
 
 // vocabulary finds fields by their headings.
 type vocabulary struct {
+	// known maps the normalized names and aliases of fields to their matches, and mapped holds the user's explicit
+	// mapping by normalized heading.
 	known  map[string]match
 	mapped map[string]string
 }
@@ -30,6 +32,8 @@ func newVocabulary(o Options) (*vocabulary, error) {
 		names = append(names, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
 			key := text.Heading(heading)
+			// The name and the Chinese heading are equally certain, and each alias is less so than the one before. Only
+			// an explicit mapping has penalty 0.
 			penalty := max(i, 1)
 			if old, taken := v.known[key]; key != "" && (!taken || penalty < old.penalty) {
 				v.known[key] = match{f.Name, penalty}

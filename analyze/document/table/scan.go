@@ -271,8 +271,9 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 			best.headings = r.cells
 			widest = r.nonEmptyCells()
 		}
-		// A row that is mostly headings and has data below it ends the search: a later, wider one begins a second
-		// table.
+		// The search ends at the first row that IsHeader accepts. Without IsHeader, it ends once the best row names
+		// more than two fields, consists mostly of them, and has a data row below it. A later, wider row would begin a
+		// second table.
 		if best.score > 0 &&
 			(sc.IsHeader != nil ||
 				len(head) > bodyStart && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
@@ -301,6 +302,8 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 	if score == 0 || len(head) == 1 {
 		return score, r.cells, 1
 	}
+	// Try two rows of headings if the row directly above has several cells, and at least half of this row's cells name
+	// fields.
 	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 &&
 		2*score >= r.nonEmptyCells() {
 		joined := sc.vocab.join(upper.cells, r.cells)

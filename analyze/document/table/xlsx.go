@@ -173,6 +173,8 @@ func (w *workbook) checkSize(parts [][]byte) (err error) {
 }
 
 func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
+	// A first pass over the XML validates the sheet, and finds its merged cells and the cells whose displayed text
+	// differs from the raw value.
 	found, err := w.survey(part)
 	if err != nil {
 		return nil, err

@@ -192,6 +192,7 @@ type numberFormat struct {
 // literal matches the literal text in a number format.
 var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
+// format returns the number format of a cell style, and caches it. An unknown style has the zero format.
 func (w *workbook) format(style int) numberFormat {
 	f, known := w.formats[style]
 	styles := w.file.Styles
