@@ -117,7 +117,7 @@ func (w *writer) respell(rows [][]string, o Options) {
 			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
 		}
 	}
-	wide, unseen := len(o.Folded) > 0 && w.chance(4, "full-width"), len(o.Folded) > 0 && w.chance(4, "invisible marks")
+	fullWidthCells, invisibleMarks := len(o.Folded) > 0 && w.chance(4, "full-width"), len(o.Folded) > 0 && w.chance(4, "invisible marks")
 	dates, padded := len(o.Dates) > 0 && w.chance(2, "other dates"), w.chance(4, "padded cells")
 	for _, row := range rows[1:] {
 		for i, cell := range row {
@@ -126,10 +126,10 @@ func (w *writer) respell(rows [][]string, o Options) {
 					"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06",
 				}[w.IntN(6)])
 			}
-			if wide && slices.Contains(o.Folded, i) {
+			if fullWidthCells && slices.Contains(o.Folded, i) {
 				cell = strings.Map(fullWidth, cell)
 			}
-			if unseen && cell != "" && slices.Contains(o.Folded, i) {
+			if invisibleMarks && cell != "" && slices.Contains(o.Folded, i) {
 				cell = "\u202d" + cell + "\u200b\u00a0"
 			}
 			row[i] = cell
