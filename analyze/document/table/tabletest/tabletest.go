@@ -219,6 +219,7 @@ func (w *writer) workbook(rows [][]string) []byte {
 				check(f.SetCellValue(sheet, name, value))
 			}
 		}
+		// Merge a non-empty cell with an equal one above it, unless the two rows are identical.
 		for i := 1; merge && i < len(part); i += 2 {
 			for j, cell := range part[i] {
 				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell &&
