@@ -32,14 +32,14 @@ func (d *Detector) Name() string { return alert.Intel }
 // NewInspector implements engine.Detector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
-	in.seek = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
+	in.seeker = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
 	return in
 }
 
 type inspector struct {
-	seek Seeker
-	hits hits
-	emit func(*alert.Alert)
+	seeker Seeker
+	hits   hits
+	emit   func(*alert.Alert)
 }
 
 type hit struct {
@@ -69,8 +69,8 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
 		return // the reassembled packet will come with a flow; an invalid one cannot be trusted
 	}
-	in.seek.Addr(p.Src, 0)
-	in.seek.Addr(p.Dst, p.DstPort)
+	in.seeker.Addr(p.Src, 0)
+	in.seeker.Addr(p.Dst, p.DstPort)
 	in.report(p, f, nil)
 }
 
@@ -89,26 +89,26 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 			return // the query has already been matched
 		}
 		for i := range t.Questions {
-			in.seek.Name(t.Questions[i].Name, 0)
+			in.seeker.Name(t.Questions[i].Name, 0)
 		}
 	case *tls.Transaction:
 		if dir == flow.ToServer && complete && t.Client.Seen {
-			in.seek.Name(t.Client.SNI, f.Server.Port())
-			in.seek.Text(JA3, []byte(t.Client.JA3Hash))
-			in.seek.Text(JA4, []byte(t.Client.JA4))
+			in.seeker.Name(t.Client.SNI, f.Server.Port())
+			in.seeker.Text(JA3, []byte(t.Client.JA3Hash))
+			in.seeker.Text(JA4, []byte(t.Client.JA4))
 		}
 	case *http.Transaction:
 		if dir == flow.ToServer && complete && t.RequestSeen {
-			in.seek.Request(t.Request.Host, f.Server.Port(), t.Request.RawURI)
+			in.seeker.Request(t.Request.Host, f.Server.Port(), t.Request.RawURI)
 		}
 	case *ssh.Transaction:
 		if complete {
-			in.seek.Text(HASSH, t.Offer[dir].HASSH)
+			in.seeker.Text(HASSH, t.Offer[dir].HASSH)
 		}
 	}
 	if c, ok := tx.(proto.FileCarrier); ok && complete {
 		for _, x := range c.Files(dir) {
-			in.seek.File(x.Sum)
+			in.seeker.File(x.Sum)
 		}
 	}
 	in.report(p, f, tx)

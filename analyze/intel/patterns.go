@@ -179,15 +179,15 @@ type activePattern struct {
 	matcher *pattern.Matcher
 	budget  patternBudget
 
-	mu     sync.Mutex
-	trails map[string]*pattern.Trail // partial matches, by host
-	minute time.Time
-	hits   int // in that minute
+	mu             sync.Mutex
+	partialMatches map[string]*pattern.Trail // partial matches, by host
+	minute         time.Time
+	hits           int // in that minute
 }
 
-// With returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep their
+// WithTexts returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep their
 // partial matches.
-func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
+func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
 	known := map[string]*activePattern{}
 	for _, active := range p.all {
@@ -198,7 +198,7 @@ func (p *Patterns) With(texts []string) (next *Patterns, dropped int) {
 		if active := known[text]; active != nil {
 			next.all = append(next.all, active)
 		} else if m, err := CompilePattern(text); err == nil {
-			next.all = append(next.all, &activePattern{text: text, matcher: m, trails: map[string]*pattern.Trail{}})
+			next.all = append(next.all, &activePattern{text: text, matcher: m, partialMatches: map[string]*pattern.Trail{}})
 		}
 	}
 	return next, len(texts) - len(next.all)
@@ -233,19 +233,19 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.trails[host] == nil {
-		for other := range p.trails { // evict at random, so that an attacker cannot choose which
-			if len(p.trails) < maxHostsPerPattern {
+	if p.partialMatches[host] == nil {
+		for other := range p.partialMatches { // evict at random, so that an attacker cannot choose which
+			if len(p.partialMatches) < maxHostsPerPattern {
 				break
 			}
-			delete(p.trails, other)
+			delete(p.partialMatches, other)
 		}
-		p.trails[host] = &pattern.Trail{}
+		p.partialMatches[host] = &pattern.Trail{}
 	}
-	if !p.matcher.Step(p.trails[host], at, fits) {
+	if !p.matcher.Step(p.partialMatches[host], at, fits) {
 		return false
 	}
-	delete(p.trails, host)
+	delete(p.partialMatches, host)
 	if minute := time.Now().Truncate(time.Minute); !minute.Equal(p.minute) {
 		p.minute = minute
 		p.hits = 0

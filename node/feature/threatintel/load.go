@@ -66,7 +66,7 @@ func (svc *Service) refresh() error {
 	if !v.index.Of(tables) {
 		v.index = index.New(svc.seed, tables)
 	}
-	v.patterns, v.unevaluated = old.patterns.With(v.patternsInForce())
+	v.patterns, v.unevaluated = old.patterns.WithTexts(v.patternsInForce())
 	if v.unevaluated > old.unevaluated {
 		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.unevaluated,
 			"most", match.PatternsMax)
