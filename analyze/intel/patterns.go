@@ -133,6 +133,7 @@ func (v *eventView) Values(property int) []string {
 	e := v.event
 	values := v.values[property][:0]
 	for i := range e.Fields() {
+		// A field of the property yields its value or, for the two type properties, the STIX type of its address.
 		switch f := &e.Fields()[i]; {
 		case !slices.Contains(properties[property].fields, f.Name()):
 		case property != sourceType && property != destinationType:
@@ -185,8 +186,8 @@ type activePattern struct {
 	hits           int // in that minute
 }
 
-// WithTexts returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep their
-// partial matches.
+// WithTexts returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep
+// their partial matches.
 func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
 	known := map[string]*activePattern{}
@@ -242,6 +243,7 @@ func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bo
 		}
 		p.partialMatches[host] = &pattern.Trail{}
 	}
+	// Step adds the observation to the host's history (a Trail), and reports whether the whole pattern now matches.
 	if !p.matcher.Step(p.partialMatches[host], at, fits) {
 		return false
 	}

@@ -28,7 +28,8 @@ type Seeker struct {
 }
 
 // try looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
-// whether the search is over, which it is after a hit that is not Weak.
+// whether the search is over. That is so after any hit except a Weak one, which lets the search go on to wider
+// indicators.
 func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 	x := s.In.Find(k, value)
 	if x != nil {
@@ -83,6 +84,7 @@ func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 // Request looks up a URL with its port, then without it, and then the host alone. It stops at the first hit that is not
 // Weak. host has no port, and uri is as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
+	// Fall back to the host if URLs cannot be looked up, or if neither form of the URL ends the search.
 	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
 		s.Name(host, port)
 	}
@@ -90,6 +92,7 @@ func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 
 func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 	s.key = appendName(s.key[:0], host)
+	// An IPv6 address needs brackets in a URL.
 	if host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
 		s.key = append(slices.Insert(s.key, 0, '['), ']')
 	}
