@@ -91,8 +91,8 @@ func (c *Claim) LookupValue() string {
 // Key identifies the subject of a claim, in the same form as alerts do. Claims with the same key form one entry.
 func (c *Claim) Key() string { return c.Kind + ":" + c.LookupValue() }
 
-// OfKey returns a claim with the kind and value of a key.
-func OfKey(key string) Claim {
+// FromKey returns a claim with the kind and value of a key.
+func FromKey(key string) Claim {
 	kind, value, _ := strings.Cut(key, ":")
 	if rest, ok := strings.CutPrefix(value, "port:"); ok {
 		kind, value = kind+":port", rest

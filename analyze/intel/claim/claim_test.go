@@ -14,11 +14,11 @@ import (
 var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func TestWeigh(t *testing.T) {
-	says := func(source string, confidence, trust, daysAgo int) Voice {
+	says := func(source string, confidence, trust, daysAgo int) WeightedClaim {
 		p := Profile{Kind: threat.IP, Confidence: max(confidence, -confidence), Benign: confidence < 0}
-		return Voice{Source: source, Trust: trust, Claim: Claim{Profile: p, Seen: now.AddDate(0, 0, -daysAgo)}}
+		return WeightedClaim{Source: source, Trust: trust, Claim: Claim{Profile: p, Seen: now.AddDate(0, 0, -daysAgo)}}
 	}
-	f := func(want string, voices ...Voice) {
+	f := func(want string, voices ...WeightedClaim) {
 		t.Helper()
 		if confidence, s := Weigh(voices, now); fmt.Sprintln(confidence, s.Grade, s.State, s.Disputed) != want+"\n" {
 			t.Errorf("%d %+v, want %s", confidence, s, want)
@@ -103,7 +103,7 @@ func FuzzKey(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string) {
 		Extract("", []byte(value), &document.Losses{})
 		if c, err := Parse("", value); err == nil {
-			if back := OfKey(c.Key()); back.Key() != c.Key() {
+			if back := FromKey(c.Key()); back.Key() != c.Key() {
 				t.Errorf("%q has the key %q, which reads as %q", value, c.Key(), back.Key())
 			}
 		}

@@ -18,3 +18,15 @@ const Hand = ManualSource
 func (p *Profile) Light() string {
 	return p.EffectiveTLP()
 }
+
+// OfKey is the earlier name of [FromKey].
+//
+// Deprecated: Use [FromKey].
+func OfKey(key string) Claim {
+	return FromKey(key)
+}
+
+// Voice is the earlier name of [WeightedClaim].
+//
+// Deprecated: Use [WeightedClaim].
+type Voice = WeightedClaim

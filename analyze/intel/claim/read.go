@@ -93,20 +93,20 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			c.Skip(losses,
 				"indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:
-			one := Claim{
+			claim := Claim{
 				Profile: r.profile(o),
 				Seen:    cmp.Or(o.Time(lastSeen), o.Time("modified")),
 				Until:   o.Time("valid_until"),
 			}
 			// Treat the time as unknown if it is just the time of reading, or more than a day in the future.
-			if one.Seen.Equal(c.Now) || one.Seen.After(c.Now.Add(Day)) {
-				one.Seen = time.Time{}
+			if claim.Seen.Equal(c.Now) || claim.Seen.After(c.Now.Add(Day)) {
+				claim.Seen = time.Time{}
 			}
 			e, _ := pattern.Parse(o.Text("pattern")) // the collection has validated it
 			for _, x := range r.split(e) {
-				one.Kind = x.Kind
-				one.Value = x.Value
-				all = append(all, one)
+				claim.Kind = x.Kind
+				claim.Value = x.Value
+				all = append(all, claim)
 			}
 		}
 	}
@@ -189,18 +189,18 @@ func (r *reader) indexRelations() {
 	}
 	for _, o := range r.Objects {
 		members := o.Texts("object_refs")
-		context := []threat.Object{o}
+		linkTargets := []threat.Object{o}
 		// The members of a report are linked to the report, and to its actor and its malware family. If it names two
 		// actors or two families, it is unclear which is meant, so neither is linked.
-		for _, is := range []func(threat.Object) bool{isActor, isFamily} {
+		for _, hasRole := range []func(threat.Object) bool{isActor, isFamily} {
 			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool {
-				return !is(r.Get(id))
+				return !hasRole(r.Get(id))
 			}); len(named) == 1 {
-				context = append(context, r.Get(named[0]))
+				linkTargets = append(linkTargets, r.Get(named[0]))
 			}
 		}
 		for _, id := range members {
-			for _, to := range context {
+			for _, to := range linkTargets {
 				r.link(id, to)
 			}
 		}
@@ -279,20 +279,20 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 			phase, _ := phases[0].(map[string]any)
 			p.Stage = cmp.Or(p.Stage, threat.Brief(threat.Object(phase).Text("phase_name")))
 		}
-		p.Platform = cmp.Or(p.Platform, firstOf(o, "x_mitre_platforms"))
+		p.Platform = cmp.Or(p.Platform, joinFirstFew(o, "x_mitre_platforms"))
 		if o.Type() == "tool" {
 			hints += " hacktool"
 		}
 		if len(hints) < 1000 {
-			hints += " " + firstOf(o, "malware_types") + " " + firstOf(o, "threat_actor_types")
+			hints += " " + joinFirstFew(o, "malware_types") + " " + joinFirstFew(o, "threat_actor_types")
 		}
 	}
 	p.Actor = cmp.Or(p.Actor, reportName)
 	return hints + " " + p.Actor
 }
 
-// firstOf joins only the first few entries of a list, because one long list may apply to every indicator of a file.
-func firstOf(o threat.Object, key string) string {
+// joinFirstFew joins only the first few entries of a list, because one long list may apply to every indicator of a file.
+func joinFirstFew(o threat.Object, key string) string {
 	list, _ := o[key].([]any)
 	var texts []string
 	for _, member := range list[:min(len(list), 4)] {

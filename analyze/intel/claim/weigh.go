@@ -12,9 +12,9 @@ import (
 // ManualSource is the source name of claims that users entered manually.
 const ManualSource = "hand"
 
-// Voice is one source's claim about a value, together with the trust in that source and the resulting weight. Site is
+// WeightedClaim is one source's claim about a value, together with the trust in that source and the resulting weight. Site is
 // the site at which the source is configured. Trust and Weight range from 0 to 100.
-type Voice struct {
+type WeightedClaim struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
 	Source string `json:"source"`
@@ -51,17 +51,17 @@ func (s Standing) InForce() bool { return s.State == Active || s.State == Watche
 // Weigh sets the weight of each voice and sorts them, heaviest first. The confidence is the probability that at least
 // one source calling the value malicious is right, and all calling it benign are wrong. Sources count as independent
 // unless they have the same name, since a city and its province may use the same feed.
-func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
-	for i := range voices {
-		v := &voices[i]
+func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
+	for i := range claims {
+		v := &claims[i]
 		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
 	}
-	slices.SortStableFunc(voices, func(a, b Voice) int { return b.Weight - a.Weight })
+	slices.SortStableFunc(claims, func(a, b WeightedClaim) int { return b.Weight - a.Weight })
 	pMaliciousFalse := 1.0
 	pBenignFalse := 1.0
 	neverExpires := false
-	for i := range voices {
-		v := &voices[i]
+	for i := range claims {
+		v := &claims[i]
 		if !v.Benign && v.Confidence > 0 {
 			end := v.Expires()
 			neverExpires = neverExpires || end.IsZero()
@@ -72,7 +72,7 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 		switch pFalse := 1 - float64(v.Weight)/100; {
 		// Only the heaviest claim of each source counts, but all manual claims do.
 		case v.Source != ManualSource &&
-			slices.ContainsFunc(voices[:i], func(voice Voice) bool { return voice.Source == v.Source }):
+			slices.ContainsFunc(claims[:i], func(earlier WeightedClaim) bool { return earlier.Source == v.Source }):
 		// A user's statement that the value is benign overrides all other sources.
 		case v.Benign && v.Source == ManualSource && v.Weight > 0:
 			pBenignFalse = 0
@@ -106,9 +106,9 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 
 // Join merges voices sorted by Weigh into one profile. Each field comes from the heaviest voice that has it, and the
 // tags come from all.
-func Join(voices []Voice) (p Profile) {
-	for i := range voices {
-		v := &voices[i]
+func Join(claims []WeightedClaim) (p Profile) {
+	for i := range claims {
+		v := &claims[i]
 		p.Kind = v.Kind
 		p.Name = cmp.Or(p.Name, v.Name)
 		p.Stage = cmp.Or(p.Stage, v.Stage)
@@ -121,16 +121,16 @@ func Join(voices []Voice) (p Profile) {
 		p.TLP = threat.Stricter(p.TLP, v.EffectiveTLP())
 	}
 	slices.Sort(p.Tags)
-	p.Type = TypeOf(voices)
+	p.Type = TypeOf(claims)
 	p.Severity = cmp.Or(p.Severity, 2)
 	p.Tags = slices.Compact(p.Tags)
 	return p
 }
 
 // TypeOf returns the type given by the heaviest voice that is more specific than Other.
-func TypeOf(voices []Voice) string {
-	for i := range voices {
-		if t := voices[i].Type; t != "" && t != Other {
+func TypeOf(claims []WeightedClaim) string {
+	for i := range claims {
+		if t := claims[i].Type; t != "" && t != Other {
 			return t
 		}
 	}

@@ -53,9 +53,9 @@ func TestAnIndexSaysWhatAMapWould(t *testing.T) {
 
 func FuzzLoad(f *testing.F) {
 	part, _ := Pack([]claim.Claim{
-		claim.OfKey("cidr:198.51.0.0/15"),
-		claim.OfKey("url:a.example/x"),
-		claim.OfKey("url:b.example/"),
+		claim.FromKey("cidr:198.51.0.0/15"),
+		claim.FromKey("url:a.example/x"),
+		claim.FromKey("url:b.example/"),
 	})
 	plain, _ := s2.Decode(nil, part[1:])
 	f.Add(plain)

@@ -105,7 +105,7 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 // the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
 // severity. A Voice is one source's claim about the entry's value.
 func (e *Entry) weighUnconfirmed(now time.Time) {
-	unconfirmed := func(v claim.Voice) bool { return v.Source == SourceUnconfirmed }
+	unconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.Voices, unconfirmed) {
 		return
 	}
@@ -118,7 +118,7 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Profile = claim.Join(others)
 	e.Standing = standing
 	e.Confidence = confidence
-	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.Voice) bool { return !unconfirmed(v) })...)
+	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })...)
 }
 
 // Guards returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.

@@ -75,7 +75,7 @@ func (v *view) computeCounts() *Census {
 	for _, name := range types {
 		c.Types = append(c.Types, TypeCount{Type: name})
 	}
-	var voices []claim.Voice
+	var voices []claim.WeightedClaim
 	for places := range v.index.All() {
 		for _, at := range places {
 			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
@@ -211,7 +211,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	r := svc.reader(v)
-	var voices []claim.Voice
+	var voices []claim.WeightedClaim
 	for places := range v.index.All() {
 		p.Cut = ctx.Err() != nil
 		if p.Cut || p.More || r.err != nil {
@@ -242,17 +242,17 @@ func (p *Page) add(f *Filter, r Row) {
 }
 
 // matchesMetadata applies the parts of the filter that do not need the entry's value.
-func (f *Filter) matchesMetadata(voices []claim.Voice, now time.Time) bool {
+func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bool {
 	_, s := claim.Weigh(voices, now)
 	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
 		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&
-		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Source == "" || v.Source == f.Source }) &&
-		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) })
+		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool { return f.Source == "" || v.Source == f.Source }) &&
+		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) })
 }
 
-func (f *Filter) matchesText(value string, voices []claim.Voice) bool {
+func (f *Filter) matchesText(value string, voices []claim.WeightedClaim) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
-	return has(value) || slices.ContainsFunc(voices, func(v claim.Voice) bool {
+	return has(value) || slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
 		return has(v.Name) || has(v.Family) || has(v.Actor) || has(v.Description) || slices.ContainsFunc(v.Tags, has)
 	})
 }

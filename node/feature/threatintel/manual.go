@@ -163,7 +163,7 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 
 // parseValueOrKey parses an indicator's value. If kind is empty, it also accepts a key in the form kind:value.
 func parseValueOrKey(kind, value string) (claim.Claim, error) {
-	if keyed := claim.OfKey(value); kind == "" && keyed.Kind != "" && keyed.Value != "" {
+	if keyed := claim.FromKey(value); kind == "" && keyed.Kind != "" && keyed.Value != "" {
 		if c, err := claim.Parse(keyed.Kind, keyed.Value); err == nil {
 			return c, nil
 		}

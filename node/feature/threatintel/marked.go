@@ -174,7 +174,7 @@ func (svc *Service) IsPrivate(key string) bool {
 }
 
 func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
-	return e != nil && (e.isPrivate() || slices.ContainsFunc(e.Voices, func(voice claim.Voice) bool {
+	return e != nil && (e.isPrivate() || slices.ContainsFunc(e.Voices, func(voice claim.WeightedClaim) bool {
 		_, s := v.source(svc.cfg.Site, voice.Source)
 		return s.private && voice.Site == svc.cfg.Site.String()
 	}))

@@ -23,8 +23,8 @@ type Entry struct {
 	claim.Profile
 	claim.Standing
 	// HoldReason says why a guard holds the entry back as a likely false positive.
-	HoldReason string        `json:"why,omitempty" doc:"it is held"`
-	Voices     []claim.Voice `json:"voices"`
+	HoldReason string                `json:"why,omitempty" doc:"it is held"`
+	Voices     []claim.WeightedClaim `json:"voices"`
 
 	AlertOnly bool `json:"alert_only,omitempty" doc:"it rests on the report of one other site: its alerts trigger no automatic response"`
 }
@@ -97,11 +97,11 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
-func (v *view) voices(to []claim.Voice, places []index.Place) []claim.Voice {
+func (v *view) voices(to []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
 	for _, at := range places {
 		s := v.sources[at.Source]
 		if c := s.claim(at); !c.Revoked {
-			to = append(to, claim.Voice{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
+			to = append(to, claim.WeightedClaim{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
 		}
 	}
 	return to
@@ -117,7 +117,7 @@ func (v *view) places(c *claim.Claim) []index.Place {
 
 // byKey returns the entry for a key, or nil if no source has a claim about it.
 func (v *view) byKey(key string, now time.Time) *Entry {
-	parsed := claim.OfKey(key)
+	parsed := claim.FromKey(key)
 	return v.entry(key, v.places(&parsed), now)
 }
 
@@ -126,13 +126,13 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	if voices == nil {
 		return nil
 	}
-	parsed := claim.OfKey(key)
+	parsed := claim.FromKey(key)
 	confidence, standing := claim.Weigh(voices, now)
 	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard
-	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
+	if slices.ContainsFunc(voices, func(c claim.WeightedClaim) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
 		g = &v.manualGuard
 	}
 	e.HoldReason = g.Check(parsed.Observable())

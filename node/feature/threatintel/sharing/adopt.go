@@ -176,7 +176,7 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
 	// Combine the TLP labels of all reports, and tag the claim with its first three origins.
-	labels := make([]claim.Voice, len(list))
+	labels := make([]claim.WeightedClaim, len(list))
 	c.Tags = slices.Clone(c.Tags)
 	for i, r := range list {
 		labels[i].TLP = r.Item.Indicator.TLP
