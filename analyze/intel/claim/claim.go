@@ -48,6 +48,8 @@ func Parse(kind, value string) (Claim, error) {
 	if x, ok := threat.ParseObservable(kind, value); ok {
 		return newClaim(x, Profile{}), nil
 	}
+	// The value can only be a pattern now. Accept it if kind says so, or if kind is empty and the value begins with
+	// "[".
 	if kind != KindPattern && (kind != "" || !strings.HasPrefix(strings.TrimLeft(value, "( "), "[")) {
 		return Claim{}, fmt.Errorf("%.100q is not an address, network, domain, URL, digest, fingerprint or pattern",
 			strings.TrimSpace(kind+" "+value))
@@ -94,6 +96,7 @@ func (c *Claim) Key() string { return c.Kind + ":" + c.LookupValue() }
 // FromKey returns a claim with the kind and value of a key.
 func FromKey(key string) Claim {
 	kind, value, _ := strings.Cut(key, ":")
+	// The kinds ip:port and domain:port contain a colon themselves.
 	if rest, ok := strings.CutPrefix(value, "port:"); ok {
 		kind, value = kind+":port", rest
 	}

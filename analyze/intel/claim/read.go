@@ -181,6 +181,8 @@ func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
 		source := r.Get(o.Text("source_ref"))
 		target := r.Get(o.Text("target_ref"))
+		// Link an indicator to its target, anything to an actor or to software, and a malware family back to the actor
+		// that uses it.
 		if source.Type() == "indicator" || isActor(target) || target.Type() == "software" {
 			r.link(source.ID(), target)
 		} else if isActor(source) && isFamily(target) {
@@ -244,6 +246,7 @@ func (r *reader) profile(o threat.Object) Profile {
 		near = append(near, r.related[n.ID()]...)
 	}
 	hints := p.fillFrom(near)
+	// If the threat type is not a known one, infer it from these texts, and cache the result.
 	if texts := [3]string{
 		p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description,
 	}; !slices.Contains(Types(), p.Type) {
@@ -291,7 +294,8 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	return hints + " " + p.Actor
 }
 
-// joinFirstFew joins only the first few entries of a list, because one long list may apply to every indicator of a file.
+// joinFirstFew joins only the first few entries of a list, because one long list may apply to every indicator of a
+// file.
 func joinFirstFew(o threat.Object, key string) string {
 	list, _ := o[key].([]any)
 	var texts []string

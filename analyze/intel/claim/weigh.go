@@ -12,8 +12,8 @@ import (
 // ManualSource is the source name of claims that users entered manually.
 const ManualSource = "hand"
 
-// WeightedClaim is one source's claim about a value, together with the trust in that source and the resulting weight. Site is
-// the site at which the source is configured. Trust and Weight range from 0 to 100.
+// WeightedClaim is one source's claim about a value, together with the trust in that source and the resulting weight.
+// Site is the site at which the source is configured. Trust and Weight range from 0 to 100.
 type WeightedClaim struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
@@ -48,7 +48,7 @@ type Standing struct {
 // InForce reports whether the value is matched against traffic and logs.
 func (s Standing) InForce() bool { return s.State == Active || s.State == Watched }
 
-// Weigh sets the weight of each voice and sorts them, heaviest first. The confidence is the probability that at least
+// Weigh sets the weight of each claim and sorts them, heaviest first. The confidence is the probability that at least
 // one source calling the value malicious is right, and all calling it benign are wrong. Sources count as independent
 // unless they have the same name, since a city and its province may use the same feed.
 func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
@@ -104,7 +104,7 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 	return confidence, s
 }
 
-// Join merges voices sorted by Weigh into one profile. Each field comes from the heaviest voice that has it, and the
+// Join merges claims sorted by Weigh into one profile. Each field comes from the heaviest claim that has it, and the
 // tags come from all.
 func Join(claims []WeightedClaim) (p Profile) {
 	for i := range claims {
@@ -127,7 +127,7 @@ func Join(claims []WeightedClaim) (p Profile) {
 	return p
 }
 
-// TypeOf returns the type given by the heaviest voice that is more specific than Other.
+// TypeOf returns the type given by the heaviest claim that is more specific than Other.
 func TypeOf(claims []WeightedClaim) string {
 	for i := range claims {
 		if t := claims[i].Type; t != "" && t != Other {
