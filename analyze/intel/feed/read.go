@@ -86,7 +86,7 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	if err != nil {
 		return Reading{}, err
 	}
-	reading, before, unread := Reading{Encoding: file.Encoding}, len(c.Objects), c.Unread()
+	reading, objectsBefore, skippedBefore := Reading{Encoding: file.Encoding}, len(c.Objects), c.Unread()
 	file.Mapping = columns
 	switch {
 	case file.Syntax == document.Lines:
@@ -104,8 +104,8 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	if !file.Complete() {
 		c.Miss() // the file's losses name the cause
 	}
-	c.SettleMarks(c.Objects[before:], &file.Losses)
-	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-before, file.Losses.List(), c.Unread() > unread
+	c.SettleMarks(c.Objects[objectsBefore:], &file.Losses)
+	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(), c.Unread() > skippedBefore
 	return reading, c.Err()
 }
 
