@@ -113,6 +113,7 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 // of its text.
 func checkSize(text []byte) error {
 	start := bytes.TrimSpace(text)
+	// Text is JSON if it begins with "{", or with "[" and has a "{" soon after. Anything else is a table or a list.
 	if isJSON := bytes.HasPrefix(start, []byte("{")) ||
 		bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
 		if flat.TooLong(text) {
