@@ -168,9 +168,9 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 		r.Format = CSV
 		r.Table = file.Summary
 		file.Losses.AddUnread(file.Root)
-	case len(file.Mapping) == 0 && rows.Headless(file.Text):
+	case len(file.Mapping) == 0 && rows.ReadWithoutHeader(file.Text):
 		r.Format = CSV
-	case len(file.Mapping) == 0 && rows.List(string(file.Text)):
+	case len(file.Mapping) == 0 && rows.ReadList(string(file.Text)):
 		r.Format = List
 	case file.Summary != nil && (len(file.Summary.Columns) > 1 || len(file.Mapping) > 0):
 		r.Table = file.Summary

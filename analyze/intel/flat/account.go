@@ -38,7 +38,7 @@ type Reader struct {
 	sheets         map[string]*columnPlan // by sheet: the plan of its last row
 	markColumns    map[string]bool
 	verdictColumns map[string]bool
-	subjects       map[string]subject // by sheet
+	sheetSubjects  map[string]subject // by sheet
 	place          func() string
 	rowSkipped     bool // the current row is already counted in Skipped
 	tlp            string
@@ -49,13 +49,13 @@ type Reader struct {
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	return &Reader{
 		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnPlan{},
-		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, subjects: map[string]subject{},
+		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, sheetSubjects: map[string]subject{},
 	}
 }
 
-// Title looks for a sharing mark (a TLP level or a Chinese equivalent) in a line outside the rows, such as a title. The
-// mark applies to the whole file, so call Title before reading the rows.
-func (r *Reader) Title(text string) {
+// ReadTitle looks for a sharing mark (a TLP level or a Chinese equivalent) in a line outside the rows, such as a title. The
+// mark applies to the whole file, so call ReadTitle before reading the rows.
+func (r *Reader) ReadTitle(text string) {
 	tlp := threat.MarkInText(text)
 	if tlp == "" && len(text) < 40 && !isASCII(text) {
 		tlp = threat.MarkOfTag(text)

@@ -59,9 +59,9 @@ func hasHeading(h document.Header, names string) bool {
 }
 
 var (
-	mistyped  = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
-	titleEnd  = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
-	placeName = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
+	mistyped       = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
+	titleSuffix    = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
+	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
 )
 
 // headingLabel is labelOf for a heading, which is short and names a value.
@@ -71,10 +71,10 @@ func headingLabel(heading string) label {
 		return label{neutral, heading}
 	}
 	heading = document.Heading(heading)
-	if len(heading) > longest || titleEnd.MatchString(heading) {
+	if len(heading) > longest || titleSuffix.MatchString(heading) {
 		return label{}
 	}
-	if l := labelOf(heading); l.kind != "" || placeName.MatchString(heading) {
+	if l := labelOf(heading); l.kind != "" || addressHeading.MatchString(heading) {
 		return l
 	}
 	return label{}
@@ -109,7 +109,7 @@ func planOf(h document.Header) *columnPlan {
 	p := &columnPlan{header: h}
 	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
 		for _, heading := range h {
-			if matchesHeading(heading, names) && !p.reads(heading) {
+			if matchesHeading(heading, names) && !p.hasColumn(heading) {
 				p.values = append(p.values, valueSource{heading: heading, fallback: names != "value"})
 				p.typed = true
 			}
@@ -128,7 +128,7 @@ func planOf(h document.Header) *columnPlan {
 	return p
 }
 
-func (p *columnPlan) reads(heading string) bool {
+func (p *columnPlan) hasColumn(heading string) bool {
 	return slices.ContainsFunc(p.values, func(v valueSource) bool { return v.heading == heading })
 }
 
@@ -148,10 +148,10 @@ func (p *columnPlan) selectByKind() {
 	var mail []valueSource
 	for _, heading := range h {
 		switch l := headingLabel(heading); {
-		case p.reads(heading):
+		case p.hasColumn(heading):
 		case hasRange && matchesHeading(heading, startColumns):
 			p.values = append(p.values, valueSource{heading: heading})
-		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprint.MatchString(l.kind):
+		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprintKind.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
 		// Skip a column that is not neutral, and every neutral one if the attacker is named elsewhere or is ambiguous.
 		case l.role != neutral, hasAttacker, hasBothEnds:
@@ -170,7 +170,7 @@ func (p *columnPlan) selectByKind() {
 	}
 }
 
-var fingerprint = regexp.MustCompile(`(?i)ja3|hassh`)
+var fingerprintKind = regexp.MustCompile(`(?i)ja3|hassh`)
 
 // isMail reports whether kind names mail addresses, by parsing a sample address as that kind.
 func isMail(kind string) bool {

@@ -19,7 +19,7 @@ const (
 // ReadList adds an indicator for each value in a sensor's list, a hosts file, a list of bare values or a notice. It
 // reports whether the text is such a list.
 func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
-	return NewReader(c, losses).List(text)
+	return NewReader(c, losses).ReadList(text)
 }
 
 // TooLong reports, without parsing, whether a text has more rows or listed values than a collection can hold. Lines
@@ -28,15 +28,15 @@ func TooLong(text []byte) bool {
 	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
 	}
-	known := labelCache{}
+	labels := labelCache{}
 	rows := 0
-	above := 0
+	preambleLines := 0
 	for line := range bytes.Lines(text) {
 		line = bytes.Trim(line, " \t\r\n,")
 		switch {
 		case len(line) == 0 || isComment(line[0]):
-		case rows == 0 && above < preambleMax && !known.holdsValue(string(line[:min(len(line), lineBytesMax)])):
-			above++
+		case rows == 0 && preambleLines < preambleMax && !labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
+			preambleLines++
 		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
 			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))
 		default:
@@ -65,12 +65,12 @@ func (c labelCache) holdsValue(text string) bool {
 	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
 }
 
-// List is like ReadList, and also fills r's Account.
-func (r *Reader) List(text string) bool {
+// ReadList is like ReadList, and also fills r's Account.
+func (r *Reader) ReadList(text string) bool {
 	if r.labels.unknownTable(text) {
 		return false
 	}
-	r.Titles(text)
+	r.ReadTitles(text)
 	l := listReader{Reader: r}
 	number := 0
 	place := func() string { return "line " + strconv.Itoa(number) }
@@ -110,18 +110,18 @@ func (c labelCache) unknownTable(text string) bool {
 	return false
 }
 
-// Titles calls Title for the comments of a text and its lines without a value.
-func (r *Reader) Titles(text string) {
+// ReadTitles calls ReadTitle for the comments of a text and its lines without a value.
+func (r *Reader) ReadTitles(text string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		if line != "" && len(line) <= lineBytesMax && mayMark(line) &&
+		if line != "" && len(line) <= lineBytesMax && mayHoldSharingMark(line) &&
 			(isComment(line[0]) || !r.labels.holdsValue(line)) {
-			r.Title(line)
+			r.ReadTitle(line)
 		}
 	}
 }
 
-func mayMark(line string) bool {
+func mayHoldSharingMark(line string) bool {
 	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
 

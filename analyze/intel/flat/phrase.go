@@ -23,18 +23,18 @@ type phrase struct {
 // list. Any other value may be the victim's.
 type phraseReader struct {
 	phrase
-	labels  labelCache
-	section label  // default for text without a label
-	words   string // since the last value or separator
+	labels     labelCache
+	section    label  // default for text without a label
+	labelWords string // since the last value or separator
 	// rejected is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
 	// word has followed it.
-	rejected     *[]string
-	accepting    bool // the last value was accepted, and no word has followed
-	kind         string
-	last         threat.Observable
-	joined       bool // a separator has followed the last value
-	bracketDepth int
-	seenValue    bool
+	rejected       *[]string
+	accepting      bool // the last value was accepted, and no word has followed
+	kind           string
+	last           threat.Observable
+	afterSeparator bool // a separator has followed the last value
+	bracketDepth   int
+	seenValue      bool
 }
 
 // cellBytesMax exceeds the largest cell that a spreadsheet can hold.
@@ -57,8 +57,8 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 		case plain:
 			r.readWord(t.text)
 		case separator:
-			r.words = ""
-			r.joined = true
+			r.labelWords = ""
+			r.afterSeparator = true
 		case column:
 			r.accepting = false
 			r.rejected = nil
@@ -75,12 +75,12 @@ var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误�
 
 func (r *phraseReader) readWord(text string) {
 	// A bare number after host:port is a further port of that host.
-	if r.accepting && r.joined && r.bracketDepth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
+	if r.accepting && r.afterSeparator && r.bracketDepth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
-	valueLabel := r.labels.of(r.words)
+	valueLabel := r.labels.of(r.labelWords)
 	kind := valueLabel.kind
-	if r.words == "" {
+	if r.labelWords == "" {
 		kind = cmp.Or(r.kind, r.section.kind)
 	}
 	values := parseValue(kind, text)
@@ -92,7 +92,7 @@ func (r *phraseReader) readWord(text string) {
 		r.readValue(text, values, valueLabel)
 		return
 	case malformedValue.MatchString(text) && r.bracketDepth == 0,
-		r.accepting && r.joined && r.bracketDepth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
+		r.accepting && r.afterSeparator && r.bracketDepth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
 			!numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
@@ -104,10 +104,10 @@ func (r *phraseReader) readWord(text string) {
 		r.remarks = append(r.remarks, text)
 	}
 	if r.bracketDepth == 0 && !numbering.MatchString(text) {
-		r.words = r.words + text
+		r.labelWords = r.labelWords + text
 		r.accepting = false
 		r.rejected = nil
-		if l := r.labels.of(r.words); !r.seenValue && (l.role != unnamed || l.kind != "") {
+		if l := r.labels.of(r.labelWords); !r.seenValue && (l.role != unnamed || l.kind != "") {
 			r.sectionLabel = l
 		}
 	}
@@ -115,19 +115,19 @@ func (r *phraseReader) readWord(text string) {
 
 // readValue sorts a value into the accepted, bystander or unsure list, according to its label and the value before it.
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
-	first, continues := !r.seenValue, r.words == "" && r.bracketDepth == 0 &&
-		(r.joined || sameFamily(r.last, values[0]))
+	isFirst, continuesList := !r.seenValue, r.labelWords == "" && r.bracketDepth == 0 &&
+		(r.afterSeparator || sameFamily(r.last, values[0]))
 	switch {
 	case valueLabel.role == bystander,
-		first && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
+		isFirst && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
 		r.accepting = false
 		r.rejected = &r.bystanders
 	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
-		first && (r.words == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continues:
+		isFirst && (r.labelWords == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continuesList:
 		r.accepting = true
 		r.rejected = nil
 	// A value that continues a rejected list goes to the same list.
-	case r.rejected != nil && continues:
+	case r.rejected != nil && continuesList:
 	case r.bracketDepth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)
 		return
@@ -140,12 +140,12 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	} else {
 		*r.rejected = append(*r.rejected, text)
 	}
-	if r.words != "" {
-		r.kind, r.remarks = valueLabel.kind, dropLabel(r.remarks, r.words)
+	if r.labelWords != "" {
+		r.kind, r.remarks = valueLabel.kind, dropLabel(r.remarks, r.labelWords)
 	}
-	r.words = ""
+	r.labelWords = ""
 	r.last = values[0]
-	r.joined = false
+	r.afterSeparator = false
 	r.seenValue = true
 }
 

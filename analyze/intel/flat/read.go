@@ -40,7 +40,7 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 	r.readTable(root)
 }
 
-// File reads a file as a table, and reports whether it has a header. A text with a single column is left to List,
+// File reads a file as a table, and reports whether it has a header. A text with a single column is left to ReadList,
 // because further headings may follow.
 func (r *Reader) File(f *document.File) (bool, error) {
 	f.Fields = Fields()
@@ -74,17 +74,17 @@ func (r *Reader) addHeader(h document.Header) {
 
 // readOutsideTable looks for sharing marks and for values in the titles and notes around a table.
 func (r *Reader) readOutsideTable(f *document.File) {
-	var starts []string
+	var titleFirstWords []string
 	for _, skip := range f.Summary.Skipped {
 		if skip.Code != table.SkipTitle && skip.Code != table.SkipFooter {
 			continue
 		}
-		r.Title(skip.Text)
+		r.ReadTitle(skip.Text)
 		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
-			r.subjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
+			r.sheetSubjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
-		starts = append(starts, start)
+		titleFirstWords = append(titleFirstWords, start)
 		if r.labels.readPhrase(skip.Text, label{}).values != nil {
 			r.collection.Skip(r.losses, "value", "stands outside the table",
 				table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
@@ -92,14 +92,14 @@ func (r *Reader) readOutsideTable(f *document.File) {
 	}
 	for raw := range bytes.Lines(f.Text) {
 		line := strings.Trim(string(raw[:min(len(raw), lineBytesMax)]), " \t\n,;")
-		if line == "" || !mayMark(line) {
+		if line == "" || !mayHoldSharingMark(line) {
 			continue
 		}
 		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
-		if alone || line[0] == '#' || slices.ContainsFunc(starts, func(start string) bool {
+		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, func(start string) bool {
 			return len(start) > 4 && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
 		}) {
-			r.Title(line)
+			r.ReadTitle(line)
 		}
 	}
 }
@@ -145,7 +145,7 @@ func (r *Reader) readTable(root *document.Node) {
 			row.Skip(".")
 			continue
 		}
-		seed := threat.AnyOf(found...)
+		patternText := threat.AnyOf(found...)
 		// only this column distinguishes SSLBL's certificates from files
 		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1"
 		if certificate {
@@ -155,15 +155,15 @@ func (r *Reader) readTable(root *document.Node) {
 				row.Skip(".")
 				continue
 			}
-			seed = "[x509-certificate:hashes.'SHA-1' = '" + found[0].Value + "']"
+			patternText = "[x509-certificate:hashes.'SHA-1' = '" + found[0].Value + "']"
 		}
-		o := r.readRow(row, seed)
+		o := r.readRow(row, patternText)
 		if o == nil {
 			continue
 		}
 		r.applyMarks(o, marks)
 		if certificate {
-			o["pattern"] = seed
+			o["pattern"] = patternText
 			r.add(o)
 			continue
 		}
@@ -304,8 +304,8 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 
 // readRow builds the indicator of a row. It returns nil if the expiry cannot be parsed, because an expired value would
 // otherwise become active again.
-func (r *Reader) readRow(row *document.Node, seed string) threat.Object {
-	o := threat.New("indicator", seed)
+func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
+	o := threat.New("indicator", idSeed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
 		return threat.UUID(s), len(s) >= 36 && uuid.Validate(threat.UUID(s)) == nil
 	}); ok {

@@ -15,16 +15,16 @@ import (
 // ReadRows adds an indicator for each row of a CSV without a header, and reports whether the text is such a table. Only
 // one column is read, because another may hold the victim or a link to the report.
 func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
-	return NewReader(c, losses).Headless(text)
+	return NewReader(c, losses).ReadWithoutHeader(text)
 }
 
-// Headless is like ReadRows, and also fills r's Account.
-func (r *Reader) Headless(text []byte) bool {
+// ReadWithoutHeader is like ReadRows, and also fills r's Account.
+func (r *Reader) ReadWithoutHeader(text []byte) bool {
 	column := r.valueColumn(text)
 	if column < 0 {
 		return false
 	}
-	r.Titles(string(text))
+	r.ReadTitles(string(text))
 	for line := range rows(text) {
 		if r.Err() != nil {
 			break

@@ -39,10 +39,10 @@ func subjectIn(title string) subject {
 }
 
 func (r *Reader) subjectOf(sheet string) subject {
-	s, known := r.subjects[sheet]
+	s, known := r.sheetSubjects[sheet]
 	if !known {
 		s = subjectIn(sheet)
-		r.subjects[sheet] = s
+		r.sheetSubjects[sheet] = s
 	}
 	return s
 }

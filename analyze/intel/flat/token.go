@@ -31,11 +31,11 @@ var (
 	spacedMask  = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
 	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
 		`(?::\d*)?/[^\d\s])`)
-	nextURL     = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
-	urlRemark   = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
-	fileEnding  = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
-	proseBehind = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
-	asciiLabel  = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
+	nextURL       = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
+	urlRemark     = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
+	fileEnding    = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
+	trailingProse = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
+	asciiLabel    = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
 )
 
 // normalizeWidth folds full-width and invisible characters. It keeps the Chinese brackets and commas, which end a URL
@@ -74,8 +74,8 @@ func tokens(text string) (all []token) {
 			all = append(all, token{column, ""})
 		case strings.ContainsRune(",;，；、。\n|和及或与", r):
 			all = append(all, token{separator, string(r)})
-		case strings.HasPrefix(text, "[") && socket6.MatchString(text):
-			size = len(socket6.FindString(text))
+		case strings.HasPrefix(text, "[") && ipv6WithPort.MatchString(text):
+			size = len(ipv6WithPort.FindString(text))
 			all = append(all, token{plain, text[:size]})
 		case strings.ContainsRune("(（[【〔{", r):
 			all = append(all, token{opening, ""})
@@ -99,7 +99,7 @@ func tokens(text string) (all []token) {
 	return all
 }
 
-var socket6 = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
+var ipv6WithPort = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
 
 func runLength(text string, within func(rune) bool) int {
 	if n := strings.IndexFunc(text, func(r rune) bool { return !within(r) }); n >= 0 {
@@ -150,7 +150,7 @@ func urlLength(text string) int {
 			url = url[:at]
 		}
 	}
-	if m := proseBehind.FindStringSubmatchIndex(url); m != nil {
+	if m := trailingProse.FindStringSubmatchIndex(url); m != nil {
 		url = url[:m[2]]
 	}
 	return max(1, len(strings.TrimRight(url, ",;")))
