@@ -38,7 +38,7 @@ type Reader struct {
 	sheets         map[string]*columnPlan // by sheet: the plan of its last row
 	markColumns    map[string]bool
 	verdictColumns map[string]bool
-	sheetSubjects  map[string]subject // by sheet
+	sheetSubjects  map[string]subject // by sheet: whether it lists threats, victims or harmless values
 	place          func() string
 	rowSkipped     bool // the current row is already counted in Skipped
 	tlp            string
@@ -53,8 +53,8 @@ func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	}
 }
 
-// ReadTitle looks for a sharing mark (a TLP level or a Chinese equivalent) in a line outside the rows, such as a title. The
-// mark applies to the whole file, so call ReadTitle before reading the rows.
+// ReadTitle looks for a sharing mark (a TLP level or a Chinese equivalent) in a line outside the rows, such as a title.
+// The mark applies to the whole file, so call ReadTitle before reading the rows.
 func (r *Reader) ReadTitle(text string) {
 	tlp := threat.MarkInText(text)
 	if tlp == "" && len(text) < 40 && !isASCII(text) {
@@ -103,6 +103,8 @@ func (r *Reader) addFault(reason, value string) (example string) {
 
 // reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
 func (r *Reader) reportPhrase(what string, p phrase) {
+	// Broken values are malformed, unsure ones are not marked as hostile, and bystanders belong to a victim or a
+	// contact.
 	for _, text := range p.broken {
 		r.skip(what, notValid, text)
 	}

@@ -64,7 +64,8 @@ var (
 	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
 )
 
-// headingLabel is labelOf for a heading, which is short and names a value.
+// headingLabel returns the label of a heading, which is short and names a value. A label is a kind of value and a role:
+// neutral if the words name only the kind, hostile for the attacker's, and bystander for a victim's or a contact's.
 func headingLabel(heading string) label {
 	const longest = 40
 	if threat.IsKind(heading) {
@@ -116,6 +117,8 @@ func planOf(h document.Header) *columnPlan {
 		}
 	}
 	for _, heading := range h {
+		// A generic data column is a fallback, but only in a table that has a value or type column and no column for
+		// the attacker.
 		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) &&
 			!slices.ContainsFunc(h, isHostileHost) {
 			p.values = append(p.values, valueSource{heading: heading, fallback: true})
@@ -151,6 +154,8 @@ func (p *columnPlan) selectByKind() {
 		case p.hasColumn(heading):
 		case hasRange && matchesHeading(heading, startColumns):
 			p.values = append(p.values, valueSource{heading: heading})
+		// Always read a column that names the attacker, or a file digest. Fingerprints such as JA3 do not count as file
+		// digests.
 		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprintKind.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
 		// Skip a column that is not neutral, and every neutral one if the attacker is named elsewhere or is ambiguous.

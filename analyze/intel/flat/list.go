@@ -65,7 +65,7 @@ func (c labelCache) holdsValue(text string) bool {
 	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
 }
 
-// ReadList is like ReadList, and also fills r's Account.
+// ReadList is like the function ReadList, and also fills r's Account.
 func (r *Reader) ReadList(text string) bool {
 	if r.labels.unknownTable(text) {
 		return false
@@ -85,6 +85,7 @@ func (r *Reader) ReadList(text string) bool {
 			l.readLine(line, rest)
 		}
 	}
+	// A text with nothing but comments counts as an empty list.
 	return r.Taken > 0 || r.Rows == 0 && l.proseLines == 0
 }
 
@@ -125,6 +126,8 @@ func mayHoldSharingMark(line string) bool {
 	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
 
+// listReader reads a list line by line. section is the label of the last heading, which gives the lines below it a kind
+// and a role: neutral (only a kind), hostile (the attacker's) or bystander (a victim's or a contact's).
 type listReader struct {
 	*Reader
 	section      label
@@ -189,6 +192,7 @@ func (l *listReader) readLine(line, rest string) {
 		return
 	}
 	l.reportPhrase("line", p)
+	// A line that names the attacker ends a section of victims.
 	if p.sectionLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
@@ -225,6 +229,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 		l.section = p.sectionLabel
 	// Other labels, column headings and sharing marks leave the section unchanged.
 	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
+	// A single ASCII word that is neither a rule nor a heading, or a line that begins like a name or an address, is a
+	// damaged value.
 	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" &&
 		!strings.HasSuffix(line, ":"),
 		damaged.MatchString(line):

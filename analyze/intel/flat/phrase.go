@@ -88,9 +88,12 @@ func (r *phraseReader) readWord(text string) {
 		values = parseValue(kind, strings.TrimRight(text, "."))
 	}
 	switch {
+	// A name with an unknown top-level domain is a value only after a label that names its kind.
 	case values != nil && (hasKnownTLD(values[0]) || valueLabel.role == neutral):
 		r.readValue(text, values, valueLabel)
 		return
+	// Outside brackets, a word is a broken value if it looks like one, or if it has a dot inside and continues a list
+	// of accepted values.
 	case malformedValue.MatchString(text) && r.bracketDepth == 0,
 		r.accepting && r.afterSeparator && r.bracketDepth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
 			!numbering.MatchString(text):
@@ -118,10 +121,14 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	isFirst, continuesList := !r.seenValue, r.labelWords == "" && r.bracketDepth == 0 &&
 		(r.afterSeparator || sameFamily(r.last, values[0]))
 	switch {
+	// The value is a victim's or a contact's if its label says so, or if it is the first under such a heading and its
+	// label does not name the attacker.
 	case valueLabel.role == bystander,
 		isFirst && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
 		r.accepting = false
 		r.rejected = &r.bystanders
+	// Accept the value if its label names the attacker, or names a kind outside a list of victims. Also accept a first
+	// value that has no words before it or a label with a kind, and one that continues an accepted list.
 	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
 		isFirst && (r.labelWords == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continuesList:
 		r.accepting = true

@@ -95,6 +95,8 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		if line == "" || !mayHoldSharingMark(line) {
 			continue
 		}
+		// Look for a sharing mark in a line that has neither separators nor a value, in a comment, and in a line that
+		// begins like one of the skipped titles.
 		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
 		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, func(start string) bool {
 			return len(start) > 4 && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
@@ -172,6 +174,7 @@ func (r *Reader) readTable(root *document.Node) {
 			flush()
 			last, values = o, nil
 		}
+		// Do not add the values again if the row repeats the previous one.
 		if len(values) == 0 || !slices.Equal(found, values[max(0, len(values)-len(found)):]) {
 			values = append(values, found...)
 		}
@@ -202,6 +205,8 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 	}
 	for _, source := range p.values {
 		for _, n := range row.Children() {
+			// Skip other columns, blank cells, and a fallback column once the row has a value. The path "." is the node
+			// itself. Peek reads it without marking it as read.
 			if n.Name != source.heading || source.fallback && filled || isBlank(n.Peek(".")) {
 				continue
 			}
@@ -218,6 +223,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 					continue
 				}
 			}
+			// On a sheet that lists victims, a column is a victim's unless it names the attacker or a digest.
 			if subject == victims && !p.typed && l.role != hostile && !isDigest(l.kind) {
 				l.role = bystander
 			}

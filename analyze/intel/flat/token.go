@@ -113,6 +113,8 @@ func runLength(text string, within func(rune) bool) int {
 func valueLength(text string) int {
 	// m[1] is a list number such as "2.", and m[2] a label such as "domain". Both are optional.
 	m := asciiLabel.FindStringSubmatch(text)
+	// Split off a list number before a URL or a kind, a label that ends in a colon (unless it is a URL scheme or part
+	// of an IPv6 address), and the label "c2:".
 	switch rest := text[len(m[0]):]; {
 	case m[1] != "" && (strings.HasPrefix(rest, "//") || threat.IsKind(m[2]) && !strings.HasPrefix(rest, ".")):
 		return len(m[1])
