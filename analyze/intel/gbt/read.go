@@ -86,7 +86,7 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 		}
 	})
 	for _, e := range entries {
-		e.add(byID, c, losses)
+		e.addTo(byID, c, losses)
 	}
 	resolve := func(id string) string {
 		if e := byID[id]; e != nil {
@@ -224,9 +224,9 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 // the same observation.
 const maxInheritedValues = 100
 
-// add adds the component to c, with relations to those that it mentions. An indicator without values takes those of its
+// addTo adds the component to c, with relations to those that it mentions. An indicator without values takes those of its
 // observations.
-func (e *entry) add(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
+func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
 	o, values := e.object, e.observables
 	var others []threat.Object
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(e.mentions))) {
