@@ -224,8 +224,8 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 // the same observation.
 const maxInheritedValues = 100
 
-// addTo adds the component to c, with relations to those that it mentions. An indicator without values takes those of its
-// observations.
+// addTo adds the component to c, with relations to those that it mentions. An indicator without values takes those of
+// its observations.
 func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *document.Losses) {
 	o, values := e.object, e.observables
 	var others []threat.Object
