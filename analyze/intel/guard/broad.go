@@ -56,8 +56,8 @@ func (g generator) ipv6() string {
 		"::" + g.hex(4)).String()
 }
 
-// Listed reports whether the value is on a warning list.
-func (g *Guard) Listed(observable threat.Observable) bool {
+// IsListed reports whether the value is on a warning list.
+func (g *Guard) IsListed(observable threat.Observable) bool {
 	return slices.ContainsFunc(g.lists, func(l *list) bool { return l.has(observable) })
 }
 
@@ -80,7 +80,7 @@ func (g *Guard) CheckLists() error {
 	} {
 		suppressed := 0
 		for range listProbes {
-			if g.Listed(threat.Observable{Kind: k.kind, Value: k.draw()}) {
+			if g.IsListed(threat.Observable{Kind: k.kind, Value: k.draw()}) {
 				suppressed++
 			}
 		}
@@ -92,17 +92,17 @@ func (g *Guard) CheckLists() error {
 	return nil
 }
 
-// Broad reports whether ordinary events match a pattern. It uses the same test events each time, so that the verdict on
+// IsTooBroad reports whether ordinary events match a pattern. It uses the same test events each time, so that the verdict on
 // a pattern does not change between two pulls of a feed.
-func Broad(e pattern.Expr) bool {
+func IsTooBroad(e pattern.Expr) bool {
 	switch e := e.(type) {
 	case pattern.Qualified:
-		return Broad(e.Of)
+		return IsTooBroad(e.Of)
 	case pattern.Join:
 		if e.Op == "OR" {
-			return slices.ContainsFunc(e.Terms, Broad)
+			return slices.ContainsFunc(e.Terms, IsTooBroad)
 		}
-		return !slices.ContainsFunc(e.Terms, func(term pattern.Expr) bool { return !Broad(term) })
+		return !slices.ContainsFunc(e.Terms, func(term pattern.Expr) bool { return !IsTooBroad(term) })
 	case pattern.Observation:
 		return broadObservation(e)
 	}

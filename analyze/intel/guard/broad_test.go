@@ -66,7 +66,7 @@ func TestBroadPatterns(t *testing.T) {
 		},
 	} {
 		for _, text := range texts {
-			if e, err := pattern.Parse(text); err != nil || Broad(e) != want {
+			if e, err := pattern.Parse(text); err != nil || IsTooBroad(e) != want {
 				t.Errorf("%s: %v, want %v", text, err, want)
 			}
 		}

@@ -44,8 +44,8 @@ var emptyFileDigests = []string{
 	"1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
 }
 
-// Own protects an address, a network, or a domain with all its subdomains.
-func (g *Guard) Own(value string) error {
+// Protect protects an address, a network, or a domain with all its subdomains.
+func (g *Guard) Protect(value string) error {
 	x, _ := threat.ParseObservable("", value)
 	if x.Host() == "" {
 		return fmt.Errorf("%q is not an address, a network or a domain", value)
@@ -65,13 +65,13 @@ func (g *Guard) Own(value string) error {
 	return nil
 }
 
-// OwnHost is like Own, for values that others report. It accepts a single address or name, and ignores a network or a
+// ProtectHost is like Protect, for values that others report. It accepts a single address or name, and ignores a network or a
 // public suffix, which would also protect third parties.
-func (g *Guard) OwnHost(value string) {
+func (g *Guard) ProtectHost(value string) {
 	x, _ := threat.ParseObservable("", value)
 	if _, isNetwork := parseNetwork(x.Host()); x.Kind != threat.Network &&
 		(isNetwork || publicSuffix(x.Host()) != x.Host()) {
-		_ = g.Own(value) // the only error is a missing host, which is excluded above
+		_ = g.Protect(value) // the only error is a missing host, which is excluded above
 	}
 }
 

@@ -18,7 +18,7 @@ var lists = []string{
 
 func TestWhatIsHeldBack(t *testing.T) {
 	var g Guard
-	err := errors.Join(g.Own("portal.gd.example"), g.Own("198.51.100.0/25"))
+	err := errors.Join(g.Protect("portal.gd.example"), g.Protect("198.51.100.0/25"))
 	for _, l := range lists {
 		err = errors.Join(err, g.Read("plain", strings.NewReader(l)))
 	}

@@ -27,7 +27,7 @@ type list struct {
 
 // Substrings and expressions are tried one by one on every value.
 const (
-	partsMax           = 10_000
+	substringsMax      = 10_000
 	expressionsMax     = 1000
 	expressionBytesMax = 256
 	instructionsMax    = 1000
@@ -69,8 +69,8 @@ func (g *Guard) Read(name string, r io.Reader) error {
 		default:
 			return fmt.Errorf("the type %q is not string, hostname, cidr, substring or regex", kind)
 		}
-		if len(l.substrings) > partsMax || len(l.expressions) > expressionsMax {
-			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, partsMax,
+		if len(l.substrings) > substringsMax || len(l.expressions) > expressionsMax {
+			return fmt.Errorf("%w: more than %d substrings or %d expressions", document.ErrTooLarge, substringsMax,
 				expressionsMax)
 		}
 	}

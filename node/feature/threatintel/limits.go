@@ -116,7 +116,7 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 		if checked > maxPatternsChecked {
 			w.losses.Add(c.Kind,
 				fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
-		} else if e, _ := pattern.Parse(c.Value); guard.Broad(e) { // it has been parsed successfully before
+		} else if e, _ := pattern.Parse(c.Value); guard.IsTooBroad(e) { // it has been parsed successfully before
 			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
 		} else {
 			continue
@@ -167,7 +167,7 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 			}
 			c.Value = w.value(at)
 			sampled++
-			if g.Listed(c.Observable()) {
+			if g.IsListed(c.Observable()) {
 				held++
 			}
 		}

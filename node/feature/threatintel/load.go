@@ -214,8 +214,8 @@ func (v *view) add(s *source) {
 	}
 	for _, value := range s.Own {
 		// they were validated when they were entered
-		_ = v.guard.Own(value)
-		_ = v.manualGuard.Own(value)
+		_ = v.guard.Protect(value)
+		_ = v.manualGuard.Protect(value)
 	}
 	if s.list != nil {
 		v.guard.Join(s.list)

@@ -176,7 +176,7 @@ func guardOf(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
 		if !parseNetwork(value).Addr().IsPrivate() { // private addresses, the majority, are held back anyway
-			g.OwnHost(value)
+			g.ProtectHost(value)
 		}
 	}
 	return g

@@ -123,7 +123,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 
 func (s *Source) check() error {
 	for _, value := range s.Own {
-		if err := new(guard.Guard).Own(value); err != nil {
+		if err := new(guard.Guard).Protect(value); err != nil {
 			return err
 		}
 	}

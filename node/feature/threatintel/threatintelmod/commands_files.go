@@ -57,7 +57,7 @@ func newIntelFlags(e command.Env) *intelFlags {
 // It then reads every file into one collection.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
 	for _, value := range f.own {
-		if err := f.guard.Own(value); err != nil {
+		if err := f.guard.Protect(value); err != nil {
 			return nil, nil, command.Usagef("--own: %v", err)
 		}
 	}
