@@ -92,8 +92,8 @@ func (g *Guard) CheckLists() error {
 	return nil
 }
 
-// IsTooBroad reports whether ordinary events match a pattern. It uses the same test events each time, so that the verdict on
-// a pattern does not change between two pulls of a feed.
+// IsTooBroad reports whether ordinary events match a pattern. It uses the same test events each time, so that the
+// verdict on a pattern does not change between two pulls of a feed.
 func IsTooBroad(e pattern.Expr) bool {
 	switch e := e.(type) {
 	case pattern.Qualified:
@@ -129,6 +129,7 @@ func broadObservation(observation pattern.Observation) bool {
 		for range patternProbes {
 			o.has = has
 			o.drawn = map[int][]string{}
+			// Fits is not zero if the event matches a part of the pattern.
 			if m.Fits(o) != 0 {
 				matches++
 			}

@@ -44,7 +44,8 @@ var emptyFileDigests = []string{
 	"1ab21d8355cfa17f8e61194831e81a8f22bec8c728fefb747ed035eb5082aa2b",
 }
 
-// Protect protects an address, a network, or a domain with all its subdomains.
+// Protect marks an address, a network, or a domain with all its subdomains as the site's own, so that it is never an
+// indicator.
 func (g *Guard) Protect(value string) error {
 	x, _ := threat.ParseObservable("", value)
 	if x.Host() == "" {
@@ -65,8 +66,8 @@ func (g *Guard) Protect(value string) error {
 	return nil
 }
 
-// ProtectHost is like Protect, for values that others report. It accepts a single address or name, and ignores a network or a
-// public suffix, which would also protect third parties.
+// ProtectHost is like Protect, for values that others report. It accepts a single address or name, and ignores a
+// network or a public suffix, which would also protect third parties.
 func (g *Guard) ProtectHost(value string) {
 	x, _ := threat.ParseObservable("", value)
 	if _, isNetwork := parseNetwork(x.Host()); x.Kind != threat.Network &&
