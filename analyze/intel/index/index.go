@@ -122,9 +122,9 @@ type Index struct {
 	first   []int   // by source: the index of its first table in starts and places
 
 	// by row number: the row's source has a later claim about its value; another source has a claim about it
-	overruled, shared bitset
-	counts            [intel.Kinds]int
-	lengths           map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
+	superseded, shared bitset
+	counts             [intel.Kinds]int
+	lengths            map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
 }
 
 type bitset []uint64
@@ -149,7 +149,7 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 		}
 	}
 	x.slots = scattered[uint32](next*4/3 + 1)
-	x.overruled = make(bitset, next/64+1)
+	x.superseded = make(bitset, next/64+1)
 	x.shared = make(bitset, next/64+1)
 	for k, n := range x.counts {
 		x.filters[k] = newFilter(n)
@@ -166,8 +166,8 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 	return x
 }
 
-// Of reports whether the index was built from exactly these tables.
-func (in *Index) Of(sources [][]*Table) bool {
+// BuiltFrom reports whether the index was built from exactly these tables.
+func (in *Index) BuiltFrom(sources [][]*Table) bool {
 	return slices.EqualFunc(in.sources, sources, slices.Equal)
 }
 
@@ -177,7 +177,7 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 		at, same := in.matchSlot(i, hash)
 		// sources are inserted in order, so the slots of all other sources came earlier
 		if same && at.Source == source {
-			in.overruled.set(in.number(at))
+			in.superseded.set(in.number(at))
 			break
 		}
 		if same {
@@ -243,8 +243,8 @@ func (in *Index) find(to []Place, hash [2]uint32) []Place {
 	return to
 }
 
-// Overruled reports whether the source has a later claim about the same value.
-func (in *Index) Overruled(at Place) bool { return in.overruled.has(in.number(at)) }
+// Superseded reports whether the source has a later claim about the same value.
+func (in *Index) Superseded(at Place) bool { return in.superseded.has(in.number(at)) }
 
 // All yields the result of Find once for each value, ordered by source and newest first within a source. The slice is
 // reused.
@@ -260,7 +260,7 @@ func (in *Index) All() iter.Seq[[]Place] {
 						places = in.find(places[:0], in.hashAt(at))
 					}
 					// A value that several sources share is yielded only at its first source.
-					if !in.Overruled(at) && places[0] == at && !yield(places) {
+					if !in.Superseded(at) && places[0] == at && !yield(places) {
 						return
 					}
 				}
@@ -290,5 +290,5 @@ func (in *Index) addNetwork(p netip.Prefix) {
 	}
 }
 
-// Lengths returns the prefix lengths of the networks that may contain an address, longest first.
-func (in *Index) Lengths(a netip.Addr) []uint8 { return in.lengths[addressBlock(a)] }
+// PrefixLengths returns the prefix lengths of the networks that may contain an address, longest first.
+func (in *Index) PrefixLengths(a netip.Addr) []uint8 { return in.lengths[addressBlock(a)] }

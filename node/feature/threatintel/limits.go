@@ -92,7 +92,7 @@ func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix
 	for p, t := range w.old.tables {
 		for row := range t.Len() {
 			at, c := index.Place{Source: w.sourceIndex, Part: p, Row: row}, t.Claim(row)
-			if !isMaliciousNetwork(&c) || w.index.Overruled(at) || w.effectiveConfidence(c) == 0 {
+			if !isMaliciousNetwork(&c) || w.index.Superseded(at) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
 			c.Value = w.value(at)
@@ -162,7 +162,7 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 		for row := 0; row < t.Len(); row += 1 + rows/sampleSize {
 			at := index.Place{Source: source, Part: p, Row: row}
 			c := t.Claim(row)
-			if c.Benign || w.index.Overruled(at) || w.effectiveConfidence(c) == 0 {
+			if c.Benign || w.index.Superseded(at) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
 			c.Value = w.value(at)

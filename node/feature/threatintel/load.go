@@ -63,7 +63,7 @@ func (svc *Service) refresh() error {
 		tables[i] = s.tables
 	}
 	v.index = old.index
-	if !v.index.Of(tables) {
+	if !v.index.BuiltFrom(tables) {
 		v.index = index.New(svc.seed, tables)
 	}
 	v.patterns, v.unevaluated = old.patterns.WithTexts(v.patternsInForce())

@@ -401,7 +401,7 @@ func (w *writer) compact() error {
 				Source: w.sourceIndex,
 				Part:   p,
 				Row:    row,
-			}); w.index.Overruled(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
+			}); w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
 				dead++
 			}
 		}

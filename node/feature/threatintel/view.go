@@ -173,7 +173,7 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	}
 	// Try the enclosing networks until there is a match that is active and confirmed. Weak marks an entry that is not
 	// active, and such a network never replaces an active match.
-	for _, bits := range idx.Lengths(a) {
+	for _, bits := range idx.PrefixLengths(a) {
 		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
 		}
@@ -238,7 +238,7 @@ func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedCla
 				Source: source,
 				Part:   p,
 				Row:    row,
-			}); s.added(at).After(after) && !r.index.Overruled(at) {
+			}); s.added(at).After(after) && !r.index.Superseded(at) {
 				d := datedClaim{t.Claim(row), s.added(at)}
 				d.Value = r.value(at)
 				if r.err != nil || !yield(d) {
