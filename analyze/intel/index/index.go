@@ -34,7 +34,8 @@ func hashOfAddr(seed maphash.Seed, a netip.Addr) [2]uint32 {
 
 func halves(h uint64) [2]uint32 { return [2]uint32{uint32(h >> 32), uint32(h)} }
 
-// Table is a part in memory.
+// Table is a part in memory. A part is one compressed block of a source's claims, which are its statements about
+// indicator values.
 type Table struct {
 	rows     []row
 	profiles []profile
@@ -121,7 +122,8 @@ type Index struct {
 	places  []Place // the place of each table's first row
 	first   []int   // by source: the index of its first table in starts and places
 
-	// by row number: the row's source has a later claim about its value; another source has a claim about it
+	// These are indexed by row number. superseded is set if the row's source has a later claim about its value, and
+	// shared if another source has a claim about it.
 	superseded, shared bitset
 	counts             [intel.Kinds]int
 	lengths            map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
@@ -189,6 +191,7 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 }
 
 func (in *Index) homeSlot(hash [2]uint32) int {
+	// The high half of the product maps the hash to a slot without a division.
 	i, _ := bits.Mul32(hash[0], uint32(len(in.slots)))
 	return int(i)
 }

@@ -15,7 +15,7 @@ import (
 	"fengsui/analyze/intel/claim"
 )
 
-// Limits of a part.
+// Limits of a part, which is one compressed block of a source's claims about indicator values.
 const (
 	PartClaims = 1 << 16
 	PartBytes  = 16 << 20 // compressed or not
