@@ -218,13 +218,13 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	}
 }
 
-func (r *reader) sighting(n *node, of string) {
+func (r *reader) sighting(n *node, sightedID string) {
 	kind := "sighting"
 	if cmp.Or(n.Peek("type"), "0") != "0" { // a false positive or an expiry must not count as seen
 		kind = "x-misp-sighting"
 	}
-	o := r.readCommon(kind, n, of+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
-	o["sighting_of_ref"] = of
+	o := r.readCommon(kind, n, sightedID+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
+	o["sighting_of_ref"] = sightedID
 	o.SetTime("first_seen", n.Time("date_sighting"))
 	o.Set(threat.Source, n.Text("Organisation/name"))
 	r.add(o)

@@ -60,21 +60,21 @@ func Events(c *threat.Collection) []Event {
 	for _, report := range reports {
 		events = append(events, w.event(report))
 	}
-	rest := threat.Object{}
+	extraReport := threat.Object{}
 	for _, o := range c.Objects {
 		if !w.placed[o.ID()] {
-			rest.Append("object_refs", o.ID())
-			if o.Time("modified").After(rest.Time("modified")) {
-				rest["modified"] = o["modified"]
+			extraReport.Append("object_refs", o.ID())
+			if o.Time("modified").After(extraReport.Time("modified")) {
+				extraReport["modified"] = o["modified"]
 			}
 			if o.Type() == "report" {
-				rest.Set("name", o.Text("name"))
+				extraReport.Set("name", o.Text("name"))
 			}
 		}
 	}
-	if ids := rest.Texts("object_refs"); ids != nil {
-		rest["id"] = threat.ID("report", strings.Join(ids, " "))
-		events = append(events, w.event(rest))
+	if ids := extraReport.Texts("object_refs"); ids != nil {
+		extraReport["id"] = threat.ID("report", strings.Join(ids, " "))
+		events = append(events, w.event(extraReport))
 	}
 	return events
 }
