@@ -165,6 +165,8 @@ func (r *reader) addOnce(o threat.Object) {
 // severities maps MISP's threat levels high, medium and low to alert levels.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
+// attribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
+// for detection (to_ids) and a pattern can express it.
 func (r *reader) attribute(n *node, parent threat.Object) {
 	kind := n.Text("type")
 	value := n.Text("value")
@@ -244,6 +246,7 @@ func (r *reader) object(n *node) (id string) {
 	return o.ID()
 }
 
+// readSTIXObject restores a STIX object that the writer wrapped in a MISP object, with one attribute for each property.
 func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {
@@ -304,6 +307,8 @@ var clusterTypes = map[string]string{
 	"android":          "malware",
 }
 
+// galaxies reads the galaxy clusters of an event or an attribute, which name actors, malware and techniques, and
+// returns their IDs.
 func (r *reader) galaxies(parent *node) (ids []string) {
 	for _, n := range parent.All("Galaxy/GalaxyCluster") {
 		galaxy := n.Text("type")

@@ -228,6 +228,8 @@ func templateUUID(kind string) string {
 	return threat.UUID(threat.ID("template", stixObjectPrefix+kind))
 }
 
+// wrapSTIXObject writes an object that MISP has no form for as a MISP object, with one text attribute for each
+// property.
 func (w *writer) wrapSTIXObject(o threat.Object) record {
 	r := record{
 		"name":             stixObjectPrefix + o.Type(),
