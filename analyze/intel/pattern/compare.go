@@ -75,27 +75,27 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 	raw := []byte(l.Text)
 	switch l.Kind {
 	case Int, Float:
-		return orderAs(l.Text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) }, cmp.Compare)
+		return parsingComparator(l.Text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) }, cmp.Compare)
 	case Time:
-		return orderAs(l.Text, parseTime, time.Time.Compare)
+		return parsingComparator(l.Text, parseTime, time.Time.Compare)
 	case Hex:
 		raw, _ = hex.DecodeString(l.Text) // the lexer has checked it
 	case Binary:
 		raw, _ = base64.StdEncoding.DecodeString(l.Text) // likewise
 	}
 	text := fold(string(raw))
-	block, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' to mean any address in that network
+	network, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' to mean any address in that network
 	return func(v string) int {
-		if block.IsValid() && containsNetwork(block, parseNetwork(v)) {
+		if network.IsValid() && containsNetwork(network, parseNetwork(v)) {
 			return 0
 		}
 		return strings.Compare(fold(v), text)
 	}
 }
 
-// orderAs returns a function that parses a value and compares it with literal. Its result is incomparable if either
+// parsingComparator returns a function that parses a value and compares it with literal. Its result is incomparable if either
 // does not parse.
-func orderAs[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
+func parsingComparator[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
 	want, literalErr := parse(literal)
 	return func(v string) int {
 		got, err := parse(v)

@@ -168,9 +168,9 @@ func (c *compiler) observations(e Expr) binder {
 	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
 	c.brackets = append(c.brackets, c.comparisons(observation.Of))
-	return func(t *Trail, free set, then func(set) bool) bool {
-		for left := t.filter(free, func(s sighting) bool { return s.fits&bit != 0 }); left != 0; left &= left - 1 {
-			if then(left & -left) {
+	return func(t *Trail, unused set, then func(set) bool) bool {
+		for candidates := t.filter(unused, func(s sighting) bool { return s.fits&bit != 0 }); candidates != 0; candidates &= candidates - 1 {
+			if then(candidates & -candidates) {
 				return true
 			}
 		}
@@ -180,12 +180,12 @@ func (c *compiler) observations(e Expr) binder {
 
 // join combines two binders with op. No observation is used by both sides.
 func join(op string, left, right binder) binder {
-	return func(t *Trail, free set, then func(set) bool) bool {
+	return func(t *Trail, unused set, then func(set) bool) bool {
 		if op == "OR" {
-			return left(t, free, then) || right(t, free, then)
+			return left(t, unused, then) || right(t, unused, then)
 		}
-		return left(t, free, func(first set) bool {
-			rest := free &^ first
+		return left(t, unused, func(first set) bool {
+			rest := unused &^ first
 			if op == "FOLLOWEDBY" {
 				last := t.seen[bits.Len64(first)-1].at
 				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
@@ -206,17 +206,17 @@ func (c *compiler) qualified(q Qualified) binder {
 		if number < 1 || number > trailMax {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
-		return func(t *Trail, free set, then func(set) bool) bool {
+		return func(t *Trail, unused set, then func(set) bool) bool {
 			return repeat(t, operand, int(number),
-				t.filter(free, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
+				t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
 		}
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
-		return func(t *Trail, free set, then func(set) bool) bool {
+		return func(t *Trail, unused set, then func(set) bool) bool {
 			// Try each observation as the start of the time window.
-			for ; free != 0; free &= free - 1 {
-				from := t.seen[bits.TrailingZeros64(free)].at
-				if operand(t, t.filter(free, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }),
+			for ; unused != 0; unused &= unused - 1 {
+				from := t.seen[bits.TrailingZeros64(unused)].at
+				if operand(t, t.filter(unused, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }),
 					then) {
 					return true
 				}
@@ -224,23 +224,23 @@ func (c *compiler) qualified(q Qualified) binder {
 			return false
 		}
 	}
-	start, badStart := parseTime(q.Args[0].Text)
-	stop, badStop := parseTime(q.Args[1].Text)
-	c.err = cmp.Or(c.err, badStart, badStop)
-	return func(t *Trail, free set, then func(set) bool) bool {
-		return operand(t, t.filter(free, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }),
+	start, errStart := parseTime(q.Args[0].Text)
+	stop, errStop := parseTime(q.Args[1].Text)
+	c.err = cmp.Or(c.err, errStart, errStop)
+	return func(t *Trail, unused set, then func(set) bool) bool {
+		return operand(t, t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }),
 			then)
 	}
 }
 
 // repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
-func repeat(t *Trail, operand binder, times int, free set, then func(set) bool) bool {
+func repeat(t *Trail, operand binder, times int, unused set, then func(set) bool) bool {
 	if times == 0 {
 		return then(0)
 	}
-	return bits.OnesCount64(free) >= times && operand(t, free, func(first set) bool {
+	return bits.OnesCount64(unused) >= times && operand(t, unused, func(first set) bool {
 		// earlier holds all observations before the oldest one in first.
 		earlier := first&-first - 1
-		return repeat(t, operand, times-1, free&^(first|earlier), func(rest set) bool { return then(first | rest) })
+		return repeat(t, operand, times-1, unused&^(first|earlier), func(rest set) bool { return then(first | rest) })
 	})
 }
