@@ -38,6 +38,7 @@ func (c Comparison) predicate() (func(string) bool, error) {
 		inner := parseNetwork(c.Values[0].Text)
 		return func(v string) bool { return containsNetwork(parseNetwork(v), inner) }, nil
 	}
+	// acceptedResults lists the results of a three-way comparison that satisfy the operator.
 	acceptedResults := map[string][]int{
 		"=":  {0},
 		"IN": {0},
@@ -93,8 +94,8 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 	}
 }
 
-// parsingComparator returns a function that parses a value and compares it with literal. Its result is incomparable if either
-// does not parse.
+// parsingComparator returns a function that parses a value and compares it with literal. Its result is incomparable if
+// either does not parse.
 func parsingComparator[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
 	want, literalErr := parse(literal)
 	return func(v string) int {

@@ -25,7 +25,7 @@ type Observed interface {
 // satisfies the comparisons in those brackets.
 type Fits uint64
 
-// Matcher is a compiled pattern. It is immutable.
+// Matcher is a compiled STIX pattern. It is immutable.
 type Matcher struct {
 	brackets      []func(Observed) bool
 	root          binder
@@ -92,6 +92,7 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	t.seen = append(t.seen, sighting{at, fits})
 	t.stepsLeft = stepsMax
 	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
+	// Search with all observations unused, and accept the first match.
 	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
 }
 
@@ -187,6 +188,7 @@ func join(op string, left, right binder) binder {
 		return left(t, unused, func(first set) bool {
 			rest := unused &^ first
 			if op == "FOLLOWEDBY" {
+				// The right side may use only observations from the time of the left side's newest one on.
 				last := t.seen[bits.Len64(first)-1].at
 				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
 			}
@@ -199,6 +201,7 @@ func join(op string, left, right binder) binder {
 func (c *compiler) qualified(q Qualified) binder {
 	firstBracket := len(c.brackets)
 	operand := c.observations(q.Of)
+	// operandBits has the bits of the brackets that compiling the operand has just added.
 	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
 	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
 	switch q.Op {
@@ -224,6 +227,7 @@ func (c *compiler) qualified(q Qualified) binder {
 			return false
 		}
 	}
+	// The remaining qualifier is START ... STOP.
 	start, errStart := parseTime(q.Args[0].Text)
 	stop, errStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, errStart, errStop)

@@ -52,6 +52,7 @@ func Parse(text string) (Expr, error) {
 	p := &parser{lexer: lexer{text: text}}
 	p.next()
 	e := p.join(joinOperators, p.observation)
+	// The zero Literal marks the end of the text.
 	if p.token != (Literal{}) {
 		p.fail("want the end")
 	}
@@ -67,6 +68,7 @@ type parser struct {
 	depth int
 }
 
+// accept consumes the current token if it is the given keyword or symbol, and reports whether it was.
 func (p *parser) accept(word string) bool {
 	if p.token != (Literal{Text: word}) {
 		return false
@@ -108,6 +110,7 @@ func (p *parser) group(ops []string, term func() Expr, end string) Expr {
 	return e
 }
 
+// observation parses a bracketed observation or a parenthesized group of them, followed by any qualifiers.
 func (p *parser) observation() Expr {
 	var e Expr
 	if p.accept("(") {
