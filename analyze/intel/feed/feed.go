@@ -38,7 +38,7 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		reading, err := read(f, c, nil)
 		return reading, errors.Join(err, f.Close())
 	}
-	unread := c.Unread()
+	unread := c.Skipped()
 	total, err := readFile("manifest.json")
 	if err != nil {
 		return Reading{}, fmt.Errorf("reading the folder as a MISP feed: %w", err)
@@ -57,7 +57,7 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		losses.Merge(event.Losses)
 	}
 	total.Losses = losses.List()
-	total.Incomplete = c.Unread() > unread
+	total.Incomplete = c.Skipped() > unread
 	return total, nil
 }
 

@@ -86,7 +86,7 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	if err != nil {
 		return Reading{}, err
 	}
-	reading, objectsBefore, skippedBefore := Reading{Encoding: file.Encoding}, len(c.Objects), c.Unread()
+	reading, objectsBefore, skippedBefore := Reading{Encoding: file.Encoding}, len(c.Objects), c.Skipped()
 	file.Mapping = columns
 	switch {
 	case file.Syntax == document.Lines:
@@ -102,10 +102,10 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		return Reading{Table: reading.Table}, err
 	}
 	if !file.Complete() {
-		c.Miss() // the file's losses name the cause
+		c.CountSkipped() // the file's losses name the cause
 	}
-	c.SettleMarks(c.Objects[objectsBefore:], &file.Losses)
-	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(), c.Unread() > skippedBefore
+	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)
+	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(), c.Skipped() > skippedBefore
 	return reading, c.Err()
 }
 

@@ -44,7 +44,7 @@ func componentNamed(name string) *component {
 
 func componentOf(o threat.Object) *component {
 	for i, c := range components {
-		if slices.Contains(c.types, o.Type()) || o.IsFact() {
+		if slices.Contains(c.types, o.Type()) || o.IsCyberObservable() {
 			return &components[i]
 		}
 	}

@@ -27,7 +27,7 @@ type Collection struct {
 
 	indexByID map[string]int
 	err       error
-	unread    int
+	skipped   int
 }
 
 // NewCollection returns an empty collection.
@@ -46,19 +46,19 @@ func (c *Collection) Get(id string) Object {
 // Err returns ErrTooMany if objects were dropped because the collection was full.
 func (c *Collection) Err() error { return c.err }
 
-// Skip records that a part of a file could not be read and may hold an indicator. It counts the part in Unread and adds
+// Skip records that a part of a file could not be read and may hold an indicator. It counts the part in Skipped and adds
 // it to losses, the report of data that a conversion dropped.
 func (c *Collection) Skip(losses *document.Losses, what, reason, example string) {
-	c.Miss()
+	c.CountSkipped()
 	losses.Add(what, reason, example)
 }
 
-// Miss is like Skip, for a part whose loss is already recorded.
-func (c *Collection) Miss() { c.unread++ }
+// CountSkipped is like Skip, for a part whose loss is already recorded.
+func (c *Collection) CountSkipped() { c.skipped++ }
 
-// Unread returns the number of parts passed to Skip or Miss. If it is not zero, a value that is missing here may still
+// Skipped returns the number of parts passed to Skip or CountSkipped. If it is not zero, a value that is missing here may still
 // be in the source.
-func (c *Collection) Unread() int { return c.unread }
+func (c *Collection) Skipped() int { return c.skipped }
 
 // SourceOf returns the name of an object's source, short enough to be repeated on every line of a list.
 func (c *Collection) SourceOf(o Object) string {
@@ -116,9 +116,9 @@ func (o Object) checkPattern() (err error) {
 var observableTypes = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
 	network-traffic process software url user-account windows-registry-key x509-certificate`)
 
-// IsFact reports whether the object is a STIX cyber-observable, which has no versions, rather than an assertion by an
+// IsCyberObservable reports whether the object is a STIX cyber-observable, which has no versions, rather than an assertion by an
 // author.
-func (o Object) IsFact() bool { return slices.Contains(observableTypes, o.Type()) }
+func (o Object) IsCyberObservable() bool { return slices.Contains(observableTypes, o.Type()) }
 
 func (c *Collection) fillDefaults(o Object) {
 	setDefault := func(key string, value any) {
@@ -127,7 +127,7 @@ func (c *Collection) fillDefaults(o Object) {
 		}
 	}
 	o["spec_version"] = "2.1"
-	if o.IsFact() || o.Type() == "marking-definition" {
+	if o.IsCyberObservable() || o.Type() == "marking-definition" {
 		return
 	}
 	if o["created"] == nil {
@@ -151,9 +151,9 @@ func (c *Collection) fillDefaults(o Object) {
 
 // Compare records as losses the data of c that is missing or different in back, which is c after a round trip through a
 // format.
-func (c *Collection) Compare(back *Collection, losses *document.Losses) {
+func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) {
 	for _, o := range c.Objects {
-		other := back.Get(o.ID())
+		other := roundTripped.Get(o.ID())
 		if other == nil {
 			losses.Add(o.Type(), "not carried", o.ID())
 			continue

@@ -121,11 +121,11 @@ func (o Object) Append(key string, texts ...string) {
 }
 
 // Relate returns a relationship. If seed is empty, the id is derived from the source, the type and the target.
-func Relate(seed, source, how, target string) Object {
-	o := New("relationship", cmp.Or(seed, source+how+target))
+func Relate(seed, source, relationshipType, target string) Object {
+	o := New("relationship", cmp.Or(seed, source+relationshipType+target))
 	o["source_ref"] = source
 	o["target_ref"] = target
-	o["relationship_type"] = cmp.Or(strings.Join(words.FindAllString(strings.ToLower(how), -1), "-"), "related-to")
+	o["relationship_type"] = cmp.Or(strings.Join(words.FindAllString(strings.ToLower(relationshipType), -1), "-"), "related-to")
 	return o
 }
 

@@ -120,9 +120,9 @@ func (o Object) Mark(tlp, text string, losses *document.Losses) {
 	}
 }
 
-// SettleMarks calls Mark for each indicator whose sharing is restricted by a tag, a custom marking or an undefined
+// AddStandardMarks calls Mark for each indicator whose sharing is restricted by a tag, a custom marking or an undefined
 // marking.
-func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
+func (c *Collection) AddStandardMarks(objects []Object, losses *document.Losses) {
 	for _, o := range objects {
 		if o.Type() != "indicator" {
 			continue

@@ -142,7 +142,7 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...),
 			claim.Withheld(all)
 			// an unreadable event of a MISP feed
-		d.incomplete = all.Unread() > 0 ||
+		d.incomplete = all.Skipped() > 0 ||
 			slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" })
 	}
 	return err
