@@ -20,7 +20,7 @@ const ObjectsMax = 1_000_000
 // ErrTooMany is the error for more than ObjectsMax. It wraps document.ErrTooLarge.
 var ErrTooMany = fmt.Errorf("%w: more than %d objects; import them in parts", document.ErrTooLarge, ObjectsMax)
 
-// Collection holds objects in insertion order, with unique ids.
+// Collection holds STIX objects in insertion order, with unique ids.
 type Collection struct {
 	Objects []Object
 	Now     time.Time // the default for a time that a source omits, and the reference for expiry
@@ -46,8 +46,8 @@ func (c *Collection) Get(id string) Object {
 // Err returns ErrTooMany if objects were dropped because the collection was full.
 func (c *Collection) Err() error { return c.err }
 
-// Skip records that a part of a file could not be read and may hold an indicator. It counts the part in Skipped and adds
-// it to losses, the report of data that a conversion dropped.
+// Skip records that a part of a file could not be read and may hold an indicator. It counts the part in Skipped and
+// adds it to losses, the report of data that a conversion dropped.
 func (c *Collection) Skip(losses *document.Losses, what, reason, example string) {
 	c.CountSkipped()
 	losses.Add(what, reason, example)
@@ -56,8 +56,8 @@ func (c *Collection) Skip(losses *document.Losses, what, reason, example string)
 // CountSkipped is like Skip, for a part whose loss is already recorded.
 func (c *Collection) CountSkipped() { c.skipped++ }
 
-// Skipped returns the number of parts passed to Skip or CountSkipped. If it is not zero, a value that is missing here may still
-// be in the source.
+// Skipped returns the number of parts passed to Skip or CountSkipped. If it is not zero, a value that is missing here
+// may still be in the source.
 func (c *Collection) Skipped() int { return c.skipped }
 
 // SourceOf returns the name of an object's source, short enough to be repeated on every line of a list.
@@ -68,6 +68,7 @@ func (c *Collection) SourceOf(o Object) string {
 // Brief truncates a text that many objects will repeat, so that a small file cannot expand hugely.
 func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
 
+// isID reports whether s has the form type--UUID, with a valid STIX type name.
 func isID(s string) bool {
 	kind, ok := strings.CutSuffix(s, "--"+UUID(s))
 	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" &&
@@ -116,8 +117,8 @@ func (o Object) checkPattern() (err error) {
 var observableTypes = strings.Fields(`artifact autonomous-system directory domain-name email-addr email-message file ipv4-addr ipv6-addr mac-addr mutex
 	network-traffic process software url user-account windows-registry-key x509-certificate`)
 
-// IsCyberObservable reports whether the object is a STIX cyber-observable, which has no versions, rather than an assertion by an
-// author.
+// IsCyberObservable reports whether the object is a STIX cyber-observable, which has no versions, rather than an
+// assertion by an author.
 func (o Object) IsCyberObservable() bool { return slices.Contains(observableTypes, o.Type()) }
 
 func (c *Collection) fillDefaults(o Object) {
@@ -149,8 +150,8 @@ func (c *Collection) fillDefaults(o Object) {
 	}
 }
 
-// Compare records as losses the data of c that is missing or different in back, which is c after a round trip through a
-// format.
+// Compare records as losses the data of c that is missing or different in roundTripped, which is c after a round trip
+// through a format.
 func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) {
 	for _, o := range c.Objects {
 		other := roundTripped.Get(o.ID())

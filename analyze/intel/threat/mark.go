@@ -10,7 +10,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Red is the TLP label of data that must not be shared. An unrecognized sharing mark is treated as Red.
+// Red is the TLP (Traffic Light Protocol) label of data that must not be shared. An unrecognized sharing mark is
+// treated as Red.
 const Red = "tlp:red"
 
 // tlpByName maps the names of TLP levels, as normalized by lowerLetters, to their labels.
@@ -78,6 +79,7 @@ func MarkOfTag(tag string) string {
 		return MarkInText(tag)
 	}
 	word := lowerLetters(tag)
+	// A tag that begins with "tlp" is a mark if a known level follows, or if "tlp" is a word of its own.
 	if rest, ok := strings.CutPrefix(word, "tlp"); ok && (tlpByName[rest] != "" || !continuesWord(tag)) {
 		if rest == "exchr" { // MISP's name for the Chatham House Rule, which hides the source and not the value
 			return ""

@@ -140,6 +140,7 @@ func ParseConfidence(s string) (int, bool) {
 		}
 	}
 	n, err := strconv.ParseFloat(strings.TrimSuffix(s, "%"), 64)
+	// A decimal of at most 1 without a percent sign is a fraction.
 	if n <= 1 && strings.Contains(s, ".") && !strings.HasSuffix(s, "%") {
 		n *= 100
 	}

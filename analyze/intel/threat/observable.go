@@ -83,6 +83,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
 	}
+	// Repair undoes defanging and similar changes to how a value is written.
 	value = Repair(value)
 	if len(value) > valueBytesMax {
 		return Observable{}, false
@@ -169,6 +170,7 @@ var (
 
 // normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
 func normalURL(s string) (string, bool) {
+	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8.
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
 		// Reject a URL that has extra text before its scheme.
 		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {

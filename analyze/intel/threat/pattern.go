@@ -81,6 +81,8 @@ var endpointPaths = map[string][]string{
 	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI's type for the name of a machine
 }
 
+// observablesOfComparison returns the values that a comparison tests for. The result is not exact if the path is one of
+// endpointPaths, or if a value does not parse.
 func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool) {
 	if c.Negated || c.Op != "=" && c.Op != "IN" && c.Op != "ISSUBSET" {
 		return nil, false
@@ -131,6 +133,7 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 		}
 	}
 	switch {
+	// An endpoint cannot be used alone if there are other terms, but a file's digests still can.
 	case otherTerms > 0 || hosts == nil:
 		return digests, false
 	case ports == nil:
