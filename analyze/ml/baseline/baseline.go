@@ -52,13 +52,13 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		v.Day = max(v.Day, day)
 		return unusual
 	}
-	fresh := value{Text: text, Day: day}
+	newValue := value{Text: text, Day: day}
 	unusual = h.Days > learnDays
 	if unusual {
 		if slices.ContainsFunc(h.Values, func(v value) bool { return v.Owed == 0 && slices.Contains(near, v.Text) }) {
 			return false
 		}
-		fresh.Owed = reportedDays - 1
+		newValue.Owed = reportedDays - 1
 	}
 	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
 		slices.SortFunc(h.Values, func(a, b value) int {
@@ -66,7 +66,7 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		})
 		h.Values = h.Values[:valuesMax-1]
 	}
-	h.Values = append(h.Values, fresh)
+	h.Values = append(h.Values, newValue)
 	return unusual
 }
 
