@@ -58,6 +58,7 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		if slices.ContainsFunc(h.Values, func(v value) bool { return v.Owed == 0 && slices.Contains(near, v.Text) }) {
 			return false
 		}
+		// Today's report is the first.
 		newValue.Owed = reportedDays - 1
 	}
 	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
@@ -125,6 +126,7 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	switch {
 	case v.Usual > 0 && *sum > max(l.Times*v.Usual, l.Floor):
 		return Surge, *sum
+	// Floor/Times is the lowest usual volume that is assumed, so that very small volumes do not drift.
 	case recentMedian > driftFactor*max(v.Usual, l.Floor/l.Times):
 		return Drift, recentMedian
 	}
