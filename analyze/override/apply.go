@@ -57,7 +57,7 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 	a.opt.Names = nil
 	a.opt.Thresholds = ""
 	for i, s := range sources {
-		a.all = append(a.all, parseEntries(i, s.Name, s.Text)...)
+		a.entries = append(a.entries, parseEntries(i, s.Name, s.Text)...)
 	}
 	a.matchChanges()
 	a.modify()
@@ -71,7 +71,7 @@ type applier struct {
 	changes  []Change
 	outcomes []Outcome
 	opt      signature.Options
-	all      []*entry
+	entries  []*entry
 	modified map[*entry]*rule.Rule
 }
 
@@ -87,7 +87,7 @@ func (a *applier) matchChanges() {
 			bySID[id.first] = append(bySID[id.first], i)
 		}
 	}
-	for _, e := range a.all {
+	for _, e := range a.entries {
 		var selecting []int
 		for _, i := range bySID[e.sid] {
 			if slices.ContainsFunc(a.changes[i].selects.ids, func(r idRange) bool { return r.contains(e) }) {
@@ -105,7 +105,7 @@ func (a *applier) matchChanges() {
 			case Disable, Enable:
 				e.on = a.changes[i].Action == Enable
 				// Entries store 1-based change numbers, so that 0 means none.
-				e.switched = i + 1
+				e.switchedBy = i + 1
 			case Level:
 				e.level = i + 1
 			case Threshold:
@@ -178,7 +178,7 @@ const ruleBytesMax = 64 << 10
 // compiles.
 func (a *applier) modify() {
 	var altered []*entry
-	for _, e := range a.all {
+	for _, e := range a.entries {
 		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool { return !e.on || !a.modifyOne(e, n) })
 		if a.modified[e] != nil {
 			altered = append(altered, e)
@@ -211,7 +211,7 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
 	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
 		e.on = false
-		e.switched = changeNumber
+		e.switchedBy = changeNumber
 		return false
 	}
 	next := entry{rule: parseRule(after)}
@@ -229,20 +229,20 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 
 // enable enables commented-out rules, except those that have an enabled copy or that the engine rejects.
 func (a *applier) enable() {
-	taken := a.enabledSourceIDs()
+	idInUse := a.enabledSourceIDs()
 	var uncommented []*entry
-	for _, e := range a.all {
+	for _, e := range a.entries {
 		if e.on && !e.enabledInSource {
-			e.on = !taken[e.id()]
+			e.on = !idInUse[e.id()]
 			if e.on {
-				taken[e.id()], uncommented = true, append(uncommented, e)
+				idInUse[e.id()], uncommented = true, append(uncommented, e)
 			}
 		}
 	}
 	reasons := a.compileErrors(uncommented)
 	for _, e := range uncommented {
 		if reason, bad := reasons[e]; bad {
-			a.fail(e.switched, e, reason)
+			a.fail(e.switchedBy, e, reason)
 			e.on = false
 		}
 	}
@@ -250,7 +250,7 @@ func (a *applier) enable() {
 
 func (a *applier) enabledSourceIDs() map[[2]uint32]bool {
 	ids := map[[2]uint32]bool{}
-	for _, e := range a.all {
+	for _, e := range a.entries {
 		if e.enabledInSource {
 			ids[e.id()] = true
 		}
@@ -262,11 +262,11 @@ func (a *applier) enabledSourceIDs() map[[2]uint32]bool {
 // out in its source is restored only for a rule that an override has enabled; otherwise the source is left as shipped.
 func (a *applier) keepBitSetters() {
 	setters := map[string][]*entry{}
-	taken := a.enabledSourceIDs()
+	idInUse := a.enabledSourceIDs()
 	var queue, uncommented []*entry
-	for _, e := range a.all {
+	for _, e := range a.entries {
 		if e.on {
-			taken[e.id()], queue = true, append(queue, e)
+			idInUse[e.id()], queue = true, append(queue, e)
 			continue
 		}
 		changed, _ := bitsOf(e.rule)
@@ -282,10 +282,10 @@ func (a *applier) keepBitSetters() {
 				// its source, if its ID is in use, or if it was withdrawn.
 				if e.silent ||
 					!e.enabledInSource &&
-						(queue[i].enabledInSource || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
+						(queue[i].enabledInSource || idInUse[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
 					continue
 				}
-				e.silent, taken[e.id()], queue = true, true, append(queue, e)
+				e.silent, idInUse[e.id()], queue = true, true, append(queue, e)
 				if !e.enabledInSource {
 					uncommented = append(uncommented, e)
 				}
@@ -324,9 +324,9 @@ func (a *applier) finalText(e *entry) string {
 func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
 	texts := make([]strings.Builder, len(sources))
 	copied := make([]int, len(sources))
-	for _, e := range a.all {
+	for _, e := range a.entries {
 		var deciding []int
-		for _, n := range append([]int{e.switched, e.level, e.threshold}, e.modifies...) {
+		for _, n := range append([]int{e.switchedBy, e.level, e.threshold}, e.modifies...) {
 			if n != 0 {
 				deciding = append(deciding, n-1)
 			}
@@ -336,8 +336,8 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 		}
 		text := a.finalText(e)
 		effects[Place{e.source, e.line}] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
-		if e.silent && e.switched != 0 {
-			a.outcomes[e.switched-1].Kept++
+		if e.silent && e.switchedBy != 0 {
+			a.outcomes[e.switchedBy-1].Kept++
 		}
 		if !e.on && !e.silent {
 			text = "# " + text

@@ -23,8 +23,8 @@ type entry struct {
 
 	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switched is the last enable or
 	// disable.
-	switched, level, threshold int
-	modifies                   []int
+	switchedBy, level, threshold int
+	modifies                     []int
 }
 
 func (e *entry) option(name string) string {

@@ -294,7 +294,7 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 	}
 	var matchers []func(override.Change) bool
 	for _, what := range remove {
-		matchers = append(matchers, override.Naming(what))
+		matchers = append(matchers, override.MatcherFor(what))
 	}
 	var b strings.Builder
 	for line := range strings.Lines(text) {

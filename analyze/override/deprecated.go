@@ -1,0 +1,8 @@
+package override
+
+// Naming is the earlier name of [MatcherFor].
+//
+// Deprecated: Use [MatcherFor].
+func Naming(text string) func(Change) bool {
+	return MatcherFor(text)
+}
