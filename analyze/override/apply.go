@@ -179,6 +179,7 @@ const ruleBytesMax = 64 << 10
 func (a *applier) modify() {
 	var altered []*entry
 	for _, e := range a.entries {
+		// Apply each modification, and keep only those that altered the rule.
 		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool { return !e.on || !a.modifyOne(e, n) })
 		if a.modified[e] != nil {
 			altered = append(altered, e)
@@ -274,6 +275,7 @@ func (a *applier) keepBitSetters() {
 			setters[name] = append(setters[name], e)
 		}
 	}
+	// The queue grows, because a setter that is kept may itself test bits.
 	for i := 0; i < len(queue); i++ {
 		_, tested := bitsOf(a.current(queue[i]))
 		for _, name := range tested {
@@ -323,6 +325,7 @@ func (a *applier) finalText(e *entry) string {
 // so that every rule keeps its line number.
 func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
 	texts := make([]strings.Builder, len(sources))
+	// copied holds, for each source, the offset up to which its text has been written.
 	copied := make([]int, len(sources))
 	for _, e := range a.entries {
 		var deciding []int

@@ -300,8 +300,8 @@ func splitWords(line string) (words []string, note string, err error) {
 	return words, "", nil
 }
 
-// MatcherFor returns a predicate for the changes that text refers to. text is a whole line, an action with its selector, or
-// a selector alone.
+// MatcherFor returns a predicate for the changes that text refers to. text is a whole line, an action with its
+// selector, or a selector alone.
 func MatcherFor(text string) func(Change) bool {
 	if parsed, err := ParseLine(text); err == nil {
 		return func(c Change) bool { return c.Action == parsed.Action && c.Subject() == parsed.Subject() }

@@ -21,8 +21,8 @@ type entry struct {
 	on              bool
 	silent          bool // disabled, and kept for the bits that it sets
 
-	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switched is the last enable or
-	// disable.
+	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switchedBy is the last enable
+	// or disable.
 	switchedBy, level, threshold int
 	modifies                     []int
 }
@@ -76,6 +76,7 @@ func parseEntries(source int, file, text string) (list []*entry) {
 			e.lines = e.lines + 1
 			part := strings.TrimRight(raw, " \t\r\f\v")
 			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
+			// A trailing backslash continues the line, except in a comment, at the end of the text, or beyond 64 KiB.
 			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < 64<<10
 			if more {
 				part = part[:len(part)-1]
@@ -101,6 +102,7 @@ func parseEntries(source int, file, text string) (list []*entry) {
 	return list
 }
 
+// readIDs sets gid, sid and rev from the rule's options, and reports whether it has a valid sid.
 func (e *entry) readIDs() (ok bool) {
 	e.gid, ok = parseUint32(e.option("gid"))
 	if !ok {

@@ -37,6 +37,7 @@ func parseSelector(text string) (s selector, stored string, err error) {
 		text = "sigma:" + text
 	}
 	if ids, stored, ok := parseIDs(text); ok {
+		// Ranges cannot be looked up by id, so they are tried on every rule.
 		if slices.ContainsFunc(ids, func(r idRange) bool { return r.first != r.last }) {
 			return selector{
 				matches: func(e *entry) bool {
@@ -110,6 +111,7 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 		if !ok {
 			return nil, "", false
 		}
+		// The canonical form omits the default gid.
 		if r.gid == 1 && r.rev == 0 && !isRange {
 			item = strconv.FormatUint(uint64(r.first), 10)
 		}
@@ -129,6 +131,7 @@ func parseID(text string) (r idRange, ok bool) {
 		return r, false
 	}
 	for i, part := range parts {
+		// The parts are, in order, the gid, the sid and the rev.
 		*[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part)
 		if !ok {
 			return r, false
