@@ -135,11 +135,13 @@ func IsName(word []byte) bool {
 		return false
 	}
 	// The last character must not be a suffix of places and offices, such as 省 (province) or 局 (bureau).
-	return !bytes.ContainsFunc(word[size:], outsideName) && !strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) &&
+	return !bytes.ContainsFunc(word[size:], isNonNameRune) && !strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) &&
 		!strings.Contains(notNames, " "+string(word[:min(len(word), 2*size)])+" ")
 }
 
-func outsideName(r rune) bool { return r != '*' && (r < utf8.RuneSelf || !unicode.Is(unicode.Han, r)) }
+func isNonNameRune(r rune) bool {
+	return r != '*' && (r < utf8.RuneSelf || !unicode.Is(unicode.Han, r))
+}
 
 // Mask leaves enough of a number to recognise it in its source, and too little to use it.
 func Mask(value string) string {

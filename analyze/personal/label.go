@@ -127,7 +127,7 @@ func labelIn(before []byte) []byte {
 
 // hasName reports whether any word of a text may be a person's name.
 func hasName(text []byte) bool {
-	for w := range bytes.FieldsFuncSeq(text, outsideName) {
+	for w := range bytes.FieldsFuncSeq(text, isNonNameRune) {
 		if IsName(w) || IsName(afterRole(w)) {
 			return true
 		}
