@@ -98,6 +98,8 @@ func (f *finder) find(hits []Hit, text []byte) []Hit {
 		scanned = to
 	}
 	for _, c := range f.candidates {
+		// Outside a random-looking column, a number counts if its label names its kind, if it is part of a list, or if
+		// a person's name is nearby.
 		if !c.column.isRandom() && (c.labelled || c.column.isList() || hasNameNearby(text, c.number)) {
 			hits = append(hits, Hit{c.kind, c.from, c.to, strings.ToUpper(string(c.bytes()))})
 		}
@@ -128,11 +130,14 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 			cellStart = start + f.cells[cell]
 		}
 		key := columnKey{cell: -1, size: n.size}
+		// The number begins its cell if only separators, quotes and signs precede it there.
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
+		// A weak format is so common that the number counts only if its label names the kind.
 		kind, weak := formOf(n.bytes())
 		switch {
+		// The table's heading labels this cell.
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
 		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel):

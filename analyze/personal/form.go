@@ -102,6 +102,7 @@ func formOf(n []byte) (k Kind, weak bool) {
 
 // isExamplePhone reports whether n is one of the phone numbers that forms show as examples.
 func isExamplePhone(n []byte) bool {
+	// The second test matches numbers whose last eight digits are the same.
 	return string(n) == "13800138000" || bytes.Count(n[3:], n[3:4]) == 8
 }
 
@@ -139,6 +140,7 @@ func IsName(word []byte) bool {
 		!strings.Contains(notNames, " "+string(word[:min(len(word), 2*size)])+" ")
 }
 
+// isNonNameRune reports whether r is neither a Han character nor the masking character '*'.
 func isNonNameRune(r rune) bool {
 	return r != '*' && (r < utf8.RuneSelf || !unicode.Is(unicode.Han, r))
 }

@@ -104,6 +104,8 @@ func labelKind(label []byte) (kind Kind) {
 			continue
 		}
 		for _, w := range table[text[end-1]] {
+			// The text is scanned backwards, so an earlier word replaces the result only if that is vague, or if the
+			// word marks a published number.
 			if (kind == "" || kind == vagueLabel || w.kind == publishedLabel) && bytes.HasSuffix(text[:end], w.text) {
 				kind = w.kind
 			}

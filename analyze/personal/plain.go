@@ -25,6 +25,7 @@ func Plain(body []byte) []byte {
 	if bytes.HasPrefix(bytes.TrimLeft(body, " \t\r\n\ufeff"), []byte("<")) {
 		body = flatten(body)
 	}
+	// A full-width 1 is the sign that digits need folding to ASCII.
 	if bytes.Contains(body, []byte("１")) {
 		body = width.Fold.Bytes(body)
 	}
@@ -88,6 +89,7 @@ func unescape(text []byte) []byte {
 			}
 			return append(out, text...)
 		}
+		// Take as many bytes as the longest supported escape. tail is the part of them that the escape does not use.
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
 		if err != nil || isDigit(after[0]) { // a digit is not an octal escape, as in D:\13912345678
@@ -142,6 +144,7 @@ func flatten(markup []byte) []byte {
 			if tag == 0 && opens && !inCell { // XML: the element's name is the label
 				out = append(append(append(out, '<'), name...), '>')
 			}
+			// Keep all attributes of an XML element, and the name and value of an HTML input.
 			for hasAttr && (tag == 0 || tag == atom.Input) {
 				var key, value []byte
 				key, value, hasAttr = z.TagAttr()
