@@ -91,7 +91,7 @@ func newGraph(machines []Machine) graph {
 	for i, m := range machines {
 		if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Exposed }); at >= 0 {
 			g.entries = append(g.entries, Step{i, FromOutside, m.Openings[at].Port, m.Openings[at].ID})
-		} else if m.Marks.Has(Fallen) {
+		} else if m.Marks.Has(Compromised) {
 			g.entries = append(g.entries, Step{Machine: i, How: IsThere})
 		}
 		if len(m.Openings) > 0 {

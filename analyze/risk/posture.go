@@ -15,14 +15,14 @@ const (
 	Unregistered
 	Unowned     // registered, but assigned to no unit
 	Exposed     // it answers clients from outside
-	Surveyed    // recently checked for vulnerabilities
-	Weak        // has a high or critical vulnerability
+	Scanned     // recently checked for vulnerabilities
+	Vulnerable  // has a high or critical vulnerability
 	Exploitable // has a vulnerability that is known to be exploited
 	Reachable   // is on an attack path
 	Attacked
-	Fallen
-	Unanswered // has an unclaimed high or critical alert
-	Untended   // a severe vulnerability has long had no ticket
+	Compromised
+	AlertUnclaimed // has an unclaimed high or critical alert
+	VulnUnticketed // a severe vulnerability has long had no ticket
 	Ticketed
 	Overdue // has an overdue ticket
 )
@@ -54,9 +54,9 @@ func (m Marks) Names() []string {
 	return names
 }
 
-// Threat grades how often the asset can expect to be attacked.
-func (m Marks) Threat() int {
-	if m.Has(Fallen) {
+// ThreatGrade grades how often the asset can expect to be attacked.
+func (m Marks) ThreatGrade() int {
+	if m.Has(Compromised) {
 		return 5
 	}
 	grade := 2
@@ -80,27 +80,27 @@ type measure struct {
 // The columns are part, name, among, with, without and points.
 var measures = []measure{
 	{"threat", "attacked", 0, Attacked, 0, 30},
-	{"threat", "targeted", 0, Attacked | Weak, 0, 30},
-	{"threat", "fallen", 0, Fallen, 0, 40},
+	{"threat", "targeted", 0, Attacked | Vulnerable, 0, 30},
+	{"threat", "fallen", 0, Compromised, 0, 40},
 	{"asset", "unregistered", 0, Unregistered, 0, 40},
 	{"asset", "unowned", 0, Unowned, 0, 20},
 	{"asset", "important_reachable", Important, Reachable, 0, 40},
-	{"weakness", "unsurveyed", 0, 0, Surveyed, 40},
-	{"weakness", "surveyed_weak", Surveyed, Weak, 0, 30},
-	{"weakness", "surveyed_exploitable", Surveyed, Exploitable, 0, 30},
+	{"weakness", "unsurveyed", 0, 0, Scanned, 40},
+	{"weakness", "surveyed_weak", Scanned, Vulnerable, 0, 30},
+	{"weakness", "surveyed_exploitable", Scanned, Exploitable, 0, 30},
 	{"data", "data_exposed", HoldsData, Exposed, 0, 30},
-	{"data", "data_weak", HoldsData, Weak, 0, 40},
+	{"data", "data_weak", HoldsData, Vulnerable, 0, 40},
 	{"data", "data_attacked", HoldsData, Attacked, 0, 30},
-	{"response", "unanswered", Attacked, Unanswered, 0, 40},
-	{"response", "untended", Weak, Untended, 0, 30},
+	{"response", "unanswered", Attacked, AlertUnclaimed, 0, 40},
+	{"response", "untended", Vulnerable, VulnUnticketed, 0, 30},
 	{"response", "overdue", Ticketed, Overdue, 0, 30},
 }
 
 func (m measure) counts(marks Marks) bool { return marks.Has(m.among|m.with) && marks&m.without == 0 }
 
-// Chooser returns a predicate for the assets that the named input counts, or that have the named mark. For "" it
+// Selector returns a predicate for the assets that the named input counts, or that have the named mark. For "" it
 // accepts all.
-func Chooser(name string) (selects func(Marks) bool, known bool) {
+func Selector(name string) (selects func(Marks) bool, known bool) {
 	if i := slices.IndexFunc(measures, func(m measure) bool { return m.name == name }); i >= 0 {
 		return measures[i].counts, true
 	}

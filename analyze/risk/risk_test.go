@@ -12,7 +12,7 @@ func TestTheMatrixAsWorkedByHand(t *testing.T) {
 		Confidentiality: 3,
 		Integrity:       4,
 		Availability:    4,
-		Threat:          (Exposed | Exploitable).Threat(),
+		Threat:          (Exposed | Exploitable).ThreatGrade(),
 		Weakness:        5,
 	}
 	if got, want := f.Rate(), (Rating{4, 4, 5, Cell{22, 5}, Cell{22, 5}, Cell{25, 5}}); got != want {
@@ -48,10 +48,10 @@ func scores(c Census) (text string) {
 func TestFixedInputsGiveAFixedScoreWhateverTheSize(t *testing.T) {
 	for _, times := range []int{1, 300} {
 		c := Census{
-			Surveyed:                         70 * times,
-			Unregistered:                     20 * times,
-			Surveyed | Weak:                  8 * times,
-			Surveyed | Attacked | Unanswered: 2 * times,
+			Scanned:                             70 * times,
+			Unregistered:                        20 * times,
+			Scanned | Vulnerable:                8 * times,
+			Scanned | Attacked | AlertUnclaimed: 2 * times,
 		}
 		// 100 − 4.2; (60 − 17.9) of 60; 100 − 17.9 − 9.5; no data; (70 − 40) of 70
 		if got := scores(c); got != "threat 96 asset 70 weakness 73 response 43 all 71 " {
@@ -96,6 +96,6 @@ func TestPathsVanishWithTheirWeaknesses(t *testing.T) {
 	want("[[{0 outside 80 log4j} {3 neighbour 445 smb}]]")
 	machines[0].Openings = machines[0].Openings[:1]
 	want("[]")
-	machines[1].Marks = Fallen
+	machines[1].Marks = Compromised
 	want("[[{1 fallen 0 } {2 access 3306 }]]")
 }

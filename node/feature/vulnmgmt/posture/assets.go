@@ -65,7 +65,7 @@ type Assets struct {
 
 // Assets returns a page of assets, ranked by risk.
 func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
-	isSelected, known := risk.Chooser(f.Only)
+	isSelected, known := risk.Selector(f.Only)
 	if !known {
 		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only,
 			strings.Join((^risk.Marks(0)).Names(), ", "))
@@ -143,7 +143,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 		Paths:      [][]Step{},
 		Total:      len(snap.paths),
 		Important:  snap.count(risk.Important),
-		Unsurveyed: len(snap.assets) - snap.count(risk.Surveyed),
+		Unsurveyed: len(snap.assets) - snap.count(risk.Scanned),
 		At:         snap.at,
 	}
 	pathsThrough := map[*assetState]int{}

@@ -159,7 +159,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	}
 	out.Total = len(timelines)
 	out.Now = countAt(timelines, snap.at)
-	out.Unsurveyed = len(snap.assets) - snap.count(risk.Surveyed)
+	out.Unsurveyed = len(snap.assets) - snap.count(risk.Scanned)
 	out.Partial = snap.partial
 	out.Hours = append(out.Hours, out.Now)
 	return out, nil

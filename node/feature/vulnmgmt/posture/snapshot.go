@@ -181,17 +181,17 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	}
 	s := sn.addAsset(key, a)
 	s.hosts = append(s.hosts, h)
-	s.marks.Set(risk.Surveyed, sn.at.Sub(h.Surveyed) < surveyValidity)
+	s.marks.Set(risk.Scanned, sn.at.Sub(h.Surveyed) < surveyValidity)
 	for vulnerability := range sn.ranking.Of(h, &s.Asset) {
 		if !vulnerability.State.Exists() {
 			continue
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
 		first, _ := vulnerability.Span()
-		// risk.Weak marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
-		s.marks.Set(risk.Weak, vulnerability.IsSevere())
+		// risk.Vulnerable marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
+		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
-		s.marks.Set(risk.Untended,
+		s.marks.Set(risk.VulnUnticketed,
 			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
 		insertAt := len(s.openings)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
@@ -233,9 +233,9 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		}
 		s.alerts = append(s.alerts, g)
 		s.marks = s.marks | risk.Attacked
-		// Levels 1 and 2 are critical and high. risk.Fallen marks a compromised asset.
-		s.marks.Set(risk.Unanswered, g.State == triage.StateOpen && g.Level <= 2)
-		s.marks.Set(risk.Fallen, indicatesBreach(g, s == source) && g.State != triage.StateDone)
+		// Levels 1 and 2 are critical and high. risk.Compromised marks a compromised asset.
+		s.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
+		s.marks.Set(risk.Compromised, indicatesBreach(g, s == source) && g.State != triage.StateDone)
 	}
 	return err
 }
@@ -304,12 +304,12 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 // factors returns an asset's risk factors, grading its vulnerability from 2 (low) to 5 (critical). A compromised
 // machine gets 5 even without a known vulnerability, and one on an attack path at least 3.
 func (s *assetState) factors() risk.Factors {
-	f := risk.Factors{Threat: s.marks.Threat()}
+	f := risk.Factors{Threat: s.marks.ThreatGrade()}
 	f.Confidentiality, f.Integrity, f.Availability = s.Value()
 	if level := slices.IndexFunc(s.levels[:], func(n int) bool { return n > 0 }); level >= 0 {
 		f.Weakness = 5 - level
 	}
-	if s.marks.Has(risk.Fallen) {
+	if s.marks.Has(risk.Compromised) {
 		f.Weakness = 5
 	} else if s.marks.Has(risk.Reachable) {
 		f.Weakness = max(f.Weakness, 3)
