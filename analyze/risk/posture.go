@@ -54,7 +54,7 @@ func (m Marks) Names() []string {
 	return names
 }
 
-// ThreatGrade grades how often the asset can expect to be attacked.
+// ThreatGrade grades how often the asset can expect to be attacked, from 2 to 5. A compromised asset has 5.
 func (m Marks) ThreatGrade() int {
 	if m.Has(Compromised) {
 		return 5
@@ -98,7 +98,7 @@ var measures = []measure{
 
 func (m measure) counts(marks Marks) bool { return marks.Has(m.among|m.with) && marks&m.without == 0 }
 
-// Selector returns a predicate for the assets that the named input counts, or that have the named mark. For "" it
+// Selector returns a predicate for the assets that the named measure counts, or that have the named mark. For "" it
 // accepts all.
 func Selector(name string) (selects func(Marks) bool, known bool) {
 	if i := slices.IndexFunc(measures, func(m measure) bool { return m.name == name }); i >= 0 {
@@ -142,12 +142,14 @@ type Posture struct {
 
 // Part is one of the five parts of a Posture.
 type Part struct {
-	Name   string  `json:"name" enum:"threat,asset,weakness,data,response"`
+	Name string `json:"name" enum:"threat,asset,weakness,data,response"`
+	// Score is the percentage of the part's points that was not lost. It is nil if none of its inputs applies to any
+	// asset.
 	Score  *int    `json:"score,omitempty" doc:"the share of its points that is left; absent when no input has assets to count among"`
 	Inputs []Input `json:"inputs"`
 }
 
-// Input is one proportion of assets, with the points that it cost.
+// Input is the result of one measure: a proportion of assets, with the points that it cost.
 type Input struct {
 	Name  string `json:"name"`
 	Count int    `json:"count"`
