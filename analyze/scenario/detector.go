@@ -31,7 +31,7 @@ type activeStep struct {
 	scenario *Scenario
 	step     *step
 	previous *table // of the previous step; nil for the first
-	keep     time.Duration
+	idleTTL  time.Duration
 	maxKeys  int
 
 	evicted, backdated *atomic.Uint64
@@ -45,20 +45,20 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	d := &Detector{site: site, model: model}
 	tables := map[string]*table{}
 	for _, s := range scenarios {
-		var before *table
+		var previousTable *table
 		for i, st := range s.steps {
 			t := cmp.Or(m.tables[s.id(i)], newTable(st.gauge))
 			d.steps = append(d.steps, &activeStep{
 				table:     t,
 				scenario:  s,
 				step:      st,
-				previous:  before,
-				keep:      st.keep(),
+				previous:  previousTable,
+				idleTTL:   st.idleTTL(),
 				evicted:   &m.evicted,
 				backdated: &m.backdated,
 			})
 			tables[s.id(i)] = t
-			before = t
+			previousTable = t
 		}
 	}
 	slices.Reverse(d.steps) // later steps first, so that one event never completes two
@@ -72,8 +72,8 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	return d
 }
 
-// On returns the scenarios that are not off.
-func On(scenarios []*Scenario) []*Scenario {
+// Enabled returns the scenarios that are not off.
+func Enabled(scenarios []*Scenario) []*Scenario {
 	return slices.DeleteFunc(slices.Clone(scenarios), func(s *Scenario) bool { return s.Off != "" })
 }
 

@@ -49,8 +49,8 @@ var gauges = map[string]struct {
 	"forgery":   {make: func() gauge { return &forgery{} }, keep: dnswatch.Race},
 }
 
-// keep returns how long the gauge of a key is kept after its last event.
-func (st *step) keep() time.Duration {
+// idleTTL returns how long the gauge of a key is kept after its last event.
+func (st *step) idleTTL() time.Duration {
 	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(baselineTTL))))
 }
 
@@ -118,8 +118,8 @@ const (
 
 // rhythm detects periodic events.
 type rhythm struct {
-	last   time.Time
-	pauses []time.Duration
+	last      time.Time
+	intervals []time.Duration
 }
 
 func (r *rhythm) add(st *step, s *eventView) *reason {
@@ -131,15 +131,15 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 	case pause.Abs() > maxInterval:
 		*r = rhythm{last: at}
 	case pause >= minInterval:
-		r.last, r.pauses = at, append(r.pauses, pause)
+		r.last, r.intervals = at, append(r.intervals, pause)
 	case pause > 0: // a burst counts as one event
 		r.last = at
 	}
-	if len(r.pauses) < st.count-1 {
+	if len(r.intervals) < st.count-1 {
 		return nil
 	}
-	sorted := slices.Sorted(slices.Values(r.pauses))
-	r.pauses = slices.Delete(r.pauses, 0, 1)
+	sorted := slices.Sorted(slices.Values(r.intervals))
+	r.intervals = slices.Delete(r.intervals, 0, 1)
 	median := sorted[len(sorted)/2]
 	if outliers := slices.DeleteFunc(sorted, func(d time.Duration) bool {
 		return (d - median).Abs().Seconds() <= jitter*median.Seconds()

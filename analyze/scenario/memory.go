@@ -108,7 +108,7 @@ func (as *activeStep) evictKeys(at time.Time) {
 	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
 		oldest := as.order.Front()
 		state := oldest.Value.(*keyState)
-		switch idle := at.Sub(state.seen) > as.keep &&
+		switch idle := at.Sub(state.seen) > as.idleTTL &&
 			(state.completed == nil || at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
 		// An idle key is removed below, and does not count as evicted.
 		case idle:
@@ -158,12 +158,12 @@ func (t *table) save(id string) (all []savedBaseline, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for e := t.order.Front(); e != nil && gauges[t.gauge].learns; e = e.Next() {
-		one := e.Value.(*keyState)
-		state, err := json.Marshal(one.gauge)
+		ks := e.Value.(*keyState)
+		state, err := json.Marshal(ks.gauge)
 		if err != nil {
 			return nil, fmt.Errorf("write a baseline of %s: %w", id, err)
 		}
-		all = append(all, savedBaseline{id, t.gauge, one.key, one.seen, one.count, state})
+		all = append(all, savedBaseline{id, t.gauge, ks.key, ks.seen, ks.count, state})
 	}
 	return all, nil
 }

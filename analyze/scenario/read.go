@@ -74,7 +74,7 @@ type reader struct {
 func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, within: 10 * time.Minute, quiet: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
-	var by []field
+	var keyFields []field
 	r.Members(doc, form.Keys{
 		"scenario": func(n ast.Node) { s.Name = r.Text(n) },
 		"title":    func(n ast.Node) { s.Title = r.Text(n) },
@@ -90,15 +90,15 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 		},
 		"within": func(n ast.Node) { s.within = r.duration(n) },
 		"quiet":  func(n ast.Node) { s.quiet = r.duration(n) },
-		"by":     func(n ast.Node) { by = form.List(r.Reader, n, r.field) },
+		"by":     func(n ast.Node) { keyFields = form.List(r.Reader, n, r.field) },
 		"steps":  func(n ast.Node) { s.steps = form.List(r.Reader, n, r.step) },
 	}, "scenario", "title", "by", "steps")
 	for i, st := range s.steps {
 		st.last = i == len(s.steps)-1
 		if st.by == nil {
-			st.by = by
+			st.by = keyFields
 		}
-		r.Need(len(st.by) == len(by), doc, "by of step %d must have as many fields as that of the scenario", i+1)
+		r.Need(len(st.by) == len(keyFields), doc, "by of step %d must have as many fields as that of the scenario", i+1)
 	}
 	return s
 }

@@ -17,7 +17,7 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	if errs != nil {
 		panic(errors.Join(errs...)) // a bug: the text is compiled in, and a test parses it
 	}
-	list = scenario.On(list)
+	list = scenario.Enabled(list)
 	for _, s := range list {
 		s.Target = descriptions[s.Name].victim
 		s.Outcome = descriptions[s.Name].outcome

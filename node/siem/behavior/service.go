@@ -118,7 +118,7 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 		}
 	}
 	return func(context.Context) (int, error) {
-		return len(scenario.On(list)), s.rebuild(func() {
+		return len(scenario.Enabled(list)), s.rebuild(func() {
 			s.issued = list
 			s.loaded = true
 		})
@@ -187,7 +187,7 @@ func (svc *Service) rebuild(set func()) (err error) {
 	replaced := func(s *scenario.Scenario) bool {
 		return slices.ContainsFunc(svc.issued, func(issued *scenario.Scenario) bool { return issued.Name == s.Name })
 	}
-	list := scenario.On(slices.Concat(svc.issued, slices.DeleteFunc(slices.Clone(svc.builtin), replaced)))
+	list := scenario.Enabled(slices.Concat(svc.issued, slices.DeleteFunc(slices.Clone(svc.builtin), replaced)))
 	if len(list) == 0 {
 		if len(svc.running) > 0 {
 			svc.Use(nil)

@@ -62,7 +62,7 @@ func made[T any](v T, err error) T {
 }
 
 func TestAllocationsOfAnEvent(t *testing.T) {
-	builtin := scenario.NewDetector(scenario.On(catalog.Select(nil).Scenarios),
+	builtin := scenario.NewDetector(scenario.Enabled(catalog.Select(nil).Scenarios),
 		scenario.Site{Inside: netip.Addr.IsPrivate}, made(dnswatch.Shipped()), &scenario.Memory{})
 	for _, c := range []struct {
 		name      string

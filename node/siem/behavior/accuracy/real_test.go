@@ -116,7 +116,7 @@ func replay(t *testing.T, list []*scenario.Scenario, rules *engine.Engine, file 
 
 func TestRealRecordings(t *testing.T) {
 	begin(t)
-	list, rules := scenario.On(must(behavior.Load(nil, rule.Options{}))), others()
+	list, rules := scenario.Enabled(must(behavior.Load(nil, rule.Options{}))), others()
 	found, vain, hostDays := map[string]int{}, map[string]int{}, 0.0
 	head("recording", "meant for", "result", "other detectors and scenarios that fired")
 	for _, r := range recordings {

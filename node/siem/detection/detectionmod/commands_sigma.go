@@ -181,11 +181,11 @@ func scenarioTryCommand() command.Command {
 					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}
 			}
-			found, events, err := behavior.Try(ctx, scenario.On(all), *home, f.Args)
+			found, events, err := behavior.Try(ctx, scenario.Enabled(all), *home, f.Args)
 			if err != nil {
 				return err
 			}
-			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.On(all)), events, len(found))
+			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(all)), events, len(found))
 			if len(found) == 0 {
 				return nil
 			}
