@@ -16,7 +16,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector runs scenarios.
+// Detector runs scenarios. A scenario is a sequence of steps, each of which matches events, and raises an alert when
+// its last step completes.
 type Detector struct {
 	site  Site
 	model *dnswatch.Model
@@ -80,7 +81,7 @@ func Enabled(scenarios []*Scenario) []*Scenario {
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return Name }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns a new evaluator of events.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &evaluator{
 		steps:   d.steps,
@@ -124,7 +125,9 @@ func (as *activeStep) observe(view *eventView) *completion {
 	as.mu.Lock()
 	defer as.mu.Unlock()
 	state := as.find(key, view.at)
+	// One event may stand for several identical ones.
 	state.count += sigma.Repeats(view.Event)
+	// A log that is dated long before the key's newest event is counted in a separate state.
 	state = as.trackFor(state, view)
 	if view.Sequence != 0 {
 		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
@@ -174,6 +177,7 @@ func (st *step) key(view *eventView) (key string) {
 }
 
 func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert {
+	// Quote returns an alert that is filled in from the event.
 	sc, a := as.scenario, sigma.Quote(view.Event)
 	a.Detector = Name
 	a.Rule = sc.Name

@@ -87,6 +87,8 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		b.since = s.at
 		b.leaked = s.at
 	}
+	// An event adds as many drops as the repetitions that it stands for. If the step names a field (of), only a new
+	// value of that field adds a drop.
 	drops := sigma.Repeats(s.Event)
 	if st.of.read != nil {
 		drops = 1
@@ -203,6 +205,7 @@ func (g *generated) add(_ *step, s *eventView) *reason {
 	if !found {
 		return nil
 	}
+	// dnswatch.Batch is the number of domains that it takes to trigger.
 	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch,
 		worst.Domain())
 	for _, f := range s.model.Reasons(worst) {

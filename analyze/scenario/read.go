@@ -48,6 +48,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		}
 		r := reader{&form.Reader{ListMax: listMax}, selections}
 		s := r.scenario(doc.Body)
+		// Need records an error at the node unless its condition holds.
 		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body,
 			"%q is there twice", s.Name)
 		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
@@ -75,6 +76,7 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, within: 10 * time.Minute, quiet: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
 	var keyFields []field
+	// Members calls the function for each key of the mapping. The keys listed after the functions are required.
 	r.Members(doc, form.Keys{
 		"scenario": func(n ast.Node) { s.Name = r.Text(n) },
 		"title":    func(n ast.Node) { s.Title = r.Text(n) },
