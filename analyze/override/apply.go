@@ -380,7 +380,7 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 		}
 		off := switched >= 0 && changes[switched].Action == Disable
 		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation.
-		if off && r.Counted() && r.Window == nil {
+		if off && r.FeedsCorrelation() && r.Window == nil {
 			outcomes[switched].Kept++
 		}
 		return off

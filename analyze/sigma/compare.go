@@ -44,9 +44,9 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	switch t.Kind {
 	case rule.Like:
 		if t.Cased {
-			return a.like(ev.text(i))
+			return a.matchesPattern(ev.text(i))
 		}
-		return a.like(ev.folded(i))
+		return a.matchesPattern(ev.folded(i))
 	case rule.Exists:
 		return ev.isNonEmpty(i)
 	case rule.Regex:
@@ -70,7 +70,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	return false
 }
 
-func (a *atom) like(v []byte) bool {
+func (a *atom) matchesPattern(v []byte) bool {
 	switch a.shape {
 	case shapeEqual:
 		return string(v) == a.text

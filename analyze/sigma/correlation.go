@@ -10,8 +10,8 @@ import (
 // correlationInput records that hits of a rule count for a correlation, and which of the rule's fields the correlation
 // uses.
 type correlationInput struct {
-	to            *Rule
-	part          int // which of the correlation's rules this is
+	correlation   *Rule
+	ruleIndex     int // which of the correlation's rules this is
 	group, values []string
 }
 
@@ -65,7 +65,7 @@ func (s *Set) linkInputs(r *Rule) string {
 		return ""
 	}
 	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
-		r.feeds = append(r.feeds, correlationInput{to: r, group: r.Window.GroupBy, values: r.Window.Fields})
+		r.feeds = append(r.feeds, correlationInput{correlation: r, group: r.Window.GroupBy, values: r.Window.Fields})
 		return ""
 	}
 	for part, name := range r.Window.Rules {
@@ -79,10 +79,10 @@ func (s *Set) linkInputs(r *Rule) string {
 			return fmt.Sprintf(
 				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
 		}
-		o := s.rules[i]
-		o.Silent = o.Silent || !r.Window.Generate
-		o.feeds = append(o.feeds, correlationInput{
-			r, part, o.fieldsFor(r.Window, r.Window.GroupBy), o.fieldsFor(r.Window, r.Window.Fields),
+		source := s.rules[i]
+		source.Silent = source.Silent || !r.Window.Generate
+		source.feeds = append(source.feeds, correlationInput{
+			r, part, source.fieldsFor(r.Window, r.Window.GroupBy), source.fieldsFor(r.Window, r.Window.Fields),
 		})
 	}
 	return ""
@@ -102,14 +102,14 @@ func (r *Rule) fieldsFor(correlation *rule.Correlation, names []string) []string
 }
 
 // chainDepth returns how many levels of correlations are built on a rule.
-func (r *Rule) chainDepth(below int) int {
-	deepest := below
-	if below > chainMax {
-		return below
+func (r *Rule) chainDepth(depth int) int {
+	deepest := depth
+	if depth > chainMax {
+		return depth
 	}
 	for _, f := range r.feeds {
-		if f.to != r {
-			deepest = max(deepest, f.to.chainDepth(below+1))
+		if f.correlation != r {
+			deepest = max(deepest, f.correlation.chainDepth(depth+1))
 		}
 	}
 	return deepest
@@ -121,7 +121,7 @@ func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
 		return b.bindAll(r.feeds)
 	}
-	own := func(input correlationInput) bool { return input.to == r }
+	own := func(input correlationInput) bool { return input.correlation == r }
 	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(input correlationInput) bool { return !own(input) }))
 	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
@@ -132,8 +132,8 @@ func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 	for i := range feeds {
 		f := &feeds[i]
 		all[i] = boundInput{correlationInput: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
-		if f.to.Correlates {
-			all[i].then = b.bindAll(f.to.feeds)
+		if f.correlation.Correlates {
+			all[i].then = b.bindAll(f.correlation.feeds)
 		}
 	}
 	return all

@@ -23,7 +23,7 @@ func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
 	ok := ev.eval(&ev.m.conds[r])
 	c.Time += time.Since(start)
 	c.Judged++
-	c.Always = c.Always || ev.seen[r] != ev.generation
+	c.Always = c.Always || ev.triggeredIn[r] != ev.generation
 	if ok {
 		c.Matched++
 		hit(r)

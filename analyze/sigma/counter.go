@@ -91,14 +91,14 @@ func splitGroup(group string) (values []string) {
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
-		w := c.windows[input.to]
-		h := correlate.Hit{Time: ev.e.Time, Rule: input.part, Event: c.events, Sequence: ev.e.Sequence}
+		w := c.windows[input.correlation]
+		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.events, Sequence: ev.e.Sequence}
 		var ok bool
 		h.Group, ok = ev.groupKey(input.group)
 		if !ok {
 			continue // an event without the field belongs to no group
 		}
-		switch input.to.Window.Type {
+		switch input.correlation.Window.Type {
 		case rule.ValueCount:
 			v, present := ev.groupKey(input.values)
 			ok = present
@@ -115,13 +115,13 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 			continue
 		}
 		w.AddTimes(h, times, func(m correlate.Match) {
-			f := c.finding(input.to, m)
+			f := c.finding(input.correlation, m)
 			// A correlation with a lower bound fires on the current event, so it can feed further correlations.
-			if input.to.Window.Reached() > 0 {
+			if input.correlation.Window.Reached() > 0 {
 				f.Event = ev.e
 				c.count(ev, input.then, 1, found)
 			}
-			if !input.to.Silent {
+			if !input.correlation.Silent {
 				found(f)
 			}
 		})

@@ -1,6 +1,7 @@
 package sigma
 
 import (
+	"fengsui/analyze/alert"
 	"fengsui/capture/event"
 )
 
@@ -35,4 +36,32 @@ func (ev *Evaluator) Judge(e *event.Event, hit func(*Rule)) {
 // Deprecated: Use [Set.SourceOverflows].
 func (s *Set) Crowded() uint64 {
 	return s.SourceOverflows()
+}
+
+// Limit is the earlier name of [Detector.SetMaxGroups].
+//
+// Deprecated: Use [Detector.SetMaxGroups].
+func (d *Detector) Limit(groups int) {
+	d.SetMaxGroups(groups)
+}
+
+// Quote is the earlier name of [AlertFromEvent].
+//
+// Deprecated: Use [AlertFromEvent].
+func Quote(e *event.Event) *alert.Alert {
+	return AlertFromEvent(e)
+}
+
+// Fed is the earlier name of [Evaluator.SourcesSeen].
+//
+// Deprecated: Use [Evaluator.SourcesSeen].
+func (ev *Evaluator) Fed() []bool {
+	return ev.SourcesSeen()
+}
+
+// Counted is the earlier name of [Rule.FeedsCorrelation].
+//
+// Deprecated: Use [Rule.FeedsCorrelation].
+func (r *Rule) Counted() bool {
+	return r.FeedsCorrelation()
 }

@@ -24,8 +24,8 @@ func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCoun
 // SourceOverflows counts the events from log sources beyond the set's limit. Every rule was evaluated for them.
 func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
-// Limit sets how many groups each correlation holds.
-func (d *Detector) Limit(groups int) {
+// SetMaxGroups sets how many groups each correlation holds.
+func (d *Detector) SetMaxGroups(groups int) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
 	for _, w := range d.counter.windows {
@@ -84,8 +84,8 @@ var grades = map[string]struct {
 // lineMax is how much of an event's text an alert carries.
 const lineMax = 4096
 
-// Quote returns a partial alert filled from an event. e may be nil.
-func Quote(e *event.Event) *alert.Alert {
+// AlertFromEvent returns a partial alert filled from an event. e may be nil.
+func AlertFromEvent(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
 		a.Time, a.Line, a.Entity = e.When(), eventText(e), entity(e)
@@ -99,7 +99,7 @@ func Quote(e *event.Event) *alert.Alert {
 }
 
 func (f *Finding) alert() *alert.Alert {
-	a := Quote(f.Event)
+	a := AlertFromEvent(f.Event)
 	g := grades[f.Rule.Level]
 	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title,
 		sourceText(f.Rule.Source), g.severity, g.grade

@@ -10,7 +10,7 @@ func (s *Set) Disable(off func(*Rule) bool) {
 			return false
 		}
 		r.Silent = true
-		return !r.Counted() && r.Window == nil
+		return !r.FeedsCorrelation() && r.Window == nil
 	})
 	for i, r := range s.rules {
 		r.Number = i

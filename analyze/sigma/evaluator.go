@@ -20,19 +20,19 @@ type Evaluator struct {
 	matchers map[sourceKey]*matcher
 	scratch  rule.Scratch
 
-	m          *matcher
-	e          *event.Event
-	generation uint32   // incremented for each event; cached entries of other generations are stale
-	known      []uint32 // by atom: generation<<1 | whether it holds
-	tried      []uint64 // by atom: generation<<32 | the field it was last tried on
-	seen       []uint32 // by rule: the generation in which it was triggered
-	triggered  []int32
-	heads      []int32 // by slot: the first of its links, 0 for none
-	links      []link
-	values     []span // by field: its range in lowercase
-	lowercase  []byte
-	plain      []byte // buffer for the text of a non-text value
-	costs      []Cost // by Rule.Number; nil: not measured
+	m           *matcher
+	e           *event.Event
+	generation  uint32   // incremented for each event; cached entries of other generations are stale
+	atomResults []uint32 // by atom: generation<<1 | whether it holds
+	atomTriedOn []uint64 // by atom: generation<<32 | the field it was last tried on
+	triggeredIn []uint32 // by rule: the generation in which it was triggered
+	triggered   []int32
+	heads       []int32 // by slot: the first of its links, 0 for none
+	links       []link
+	values      []span // by field: its range in lowercase
+	lowercase   []byte
+	plain       []byte // buffer for the text of a non-text value
+	costs       []Cost // by Rule.Number; nil: not measured
 }
 
 // link is a node in the list of the event's fields that belong to a slot.
@@ -86,13 +86,13 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.generation++
 	// known stores the generation shifted left by one bit, so it must wrap before that overflows.
 	if ev.generation >= 1<<31 {
-		clear(ev.known)
-		clear(ev.seen)
-		clear(ev.tried)
+		clear(ev.atomResults)
+		clear(ev.triggeredIn)
+		clear(ev.atomTriedOn)
 		ev.generation = 1
 	}
-	ev.known, ev.tried, ev.seen = grown(ev.known, len(m.atoms)), grown(ev.tried, len(m.atoms)),
-		grown(ev.seen, len(m.rules))
+	ev.atomResults, ev.atomTriedOn, ev.triggeredIn = grown(ev.atomResults, len(m.atoms)), grown(ev.atomTriedOn, len(m.atoms)),
+		grown(ev.triggeredIn, len(m.rules))
 	ev.heads = zeroed(ev.heads, len(m.slots))
 	ev.values = zeroed(ev.values, len(e.Fields()))
 	// Link 0 is a placeholder, so that 0 can mark the end of a list.
@@ -111,7 +111,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		for _, s := range slots {
 			ev.link(s, int32(i))
 		}
-		if m.anyText && isOriginalField(e, f) {
+		if m.hasKeywords && isOriginalField(e, f) {
 			// Slot 0 holds the values that keywords are matched against.
 			ev.link(0, int32(i))
 		}
@@ -157,20 +157,20 @@ func (ev *Evaluator) search() {
 func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
 	for _, a := range atoms {
 		stamp := uint64(ev.generation)<<32 | uint64(i)
-		if ev.known[a] == ev.generation<<1|1 || ev.tried[a] == stamp {
+		if ev.atomResults[a] == ev.generation<<1|1 || ev.atomTriedOn[a] == stamp {
 			continue // the same 4-gram often occurs in a value more than once
 		}
-		ev.tried[a] = stamp
+		ev.atomTriedOn[a] = stamp
 		if ev.costs != nil {
 			ev.charge(a, i)
 		}
 		if !ev.compare(&ev.m.atoms[a], i) {
 			continue
 		}
-		ev.known[a] = ev.generation<<1 | 1
+		ev.atomResults[a] = ev.generation<<1 | 1
 		for _, r := range ev.m.triggers[a] {
-			if ev.seen[r] != ev.generation {
-				ev.seen[r] = ev.generation
+			if ev.triggeredIn[r] != ev.generation {
+				ev.triggeredIn[r] = ev.generation
 				ev.triggered = append(ev.triggered, r)
 			}
 		}
@@ -201,7 +201,7 @@ func (ev *Evaluator) eval(c *cond) bool {
 }
 
 func (ev *Evaluator) holds(a int32) bool {
-	if k := ev.known[a]; k>>1 == ev.generation {
+	if k := ev.atomResults[a]; k>>1 == ev.generation {
 		return k&1 != 0
 	}
 	if ev.m.triggers[a] != nil {
@@ -211,7 +211,7 @@ func (ev *Evaluator) holds(a int32) bool {
 	if ev.matchesAnyValue(&ev.m.atoms[a]) {
 		k |= 1
 	}
-	ev.known[a] = k
+	ev.atomResults[a] = k
 	return k&1 != 0
 }
 
@@ -243,8 +243,8 @@ func (ev *Evaluator) text(i int32) []byte {
 	return ev.plain
 }
 
-// Fed reports for each rule, by Rule.Number, whether an event from its log source has been seen.
-func (ev *Evaluator) Fed() []bool {
+// SourcesSeen reports for each rule, by Rule.Number, whether an event from its log source has been seen.
+func (ev *Evaluator) SourcesSeen() []bool {
 	fed := make([]bool, len(ev.set.rules))
 	for _, m := range ev.matchers {
 		for _, r := range m.rules {

@@ -22,17 +22,17 @@ type cond struct {
 // one comparison, shared by all rules that make it. A rule's triggers are indexed atoms of which at least one must hold
 // for the rule to match.
 type matcher struct {
-	rules      []*Rule
-	conds      []cond
-	atoms      []atom
-	triggers   [][]int32      // by atom: the rules that it triggers
-	inputs     [][]boundInput // by rule: the correlations it counts for
-	always     []int32        // rules without a trigger
-	slots      []*index       // by slot; nil where nothing is looked up
-	byName     [][]slot       // by event.Name
-	byText     map[string][]slot
-	anyText    bool // some rule has keywords
-	isFallback bool // for all log sources that have no matcher of their own
+	rules       []*Rule
+	conds       []cond
+	atoms       []atom
+	triggers    [][]int32      // by atom: the rules that it triggers
+	inputs      [][]boundInput // by rule: the correlations it counts for
+	always      []int32        // rules without a trigger
+	slots       []*index       // by slot; nil where nothing is looked up
+	byName      [][]slot       // by event.Name
+	byText      map[string][]slot
+	hasKeywords bool // some rule has keywords
+	isFallback  bool // for all log sources that have no matcher of their own
 }
 
 // build compiles the rules for events of one origin.
@@ -93,11 +93,11 @@ func (b *builder) cond(expr *rule.Expr) cond {
 }
 
 func (b *builder) atom(t *rule.Test) int32 {
-	with := slot(0)
+	otherSlot := slot(0)
 	if t.Kind == rule.Other {
-		with = b.field(t.With)
+		otherSlot = b.field(t.With)
 	}
-	a, key := newAtom(t, b.field(t.Field), with)
+	a, key := newAtom(t, b.field(t.Field), otherSlot)
 	n, ok := b.atoms[key]
 	if !ok {
 		n = int32(len(b.matcher.atoms))
@@ -110,7 +110,7 @@ func (b *builder) atom(t *rule.Test) int32 {
 // field returns the slot of a rule's field. Names that map to the same event fields share a slot.
 func (b *builder) field(name string) slot {
 	if name == "" {
-		b.anyText = true
+		b.hasKeywords = true
 		return 0
 	}
 	names := fieldNames(name, b.origin)

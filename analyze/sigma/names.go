@@ -209,19 +209,19 @@ var eventTimeFields = map[string]bool{
 func fieldNames(field string, o Origin) []string {
 	var all []string
 	add := func(names ...string) {
-		for _, n := range names {
-			if !slices.Contains(all, n) {
-				all = append(all, n)
+		for _, mapping := range names {
+			if !slices.Contains(all, mapping) {
+				all = append(all, mapping)
 			}
 		}
 	}
-	if n, ok := event.LookupAlias(field); ok {
-		add(n.String())
+	if mapping, ok := event.LookupAlias(field); ok {
+		add(mapping.String())
 	}
-	for _, n := range fieldMappings {
-		if (n.product == "" || o.hasProduct(n.product)) && (n.category == "" || o.hasCategory(n.category)) &&
-			(n.service == "" || o.hasService(n.service)) {
-			add(strings.Fields(n.names[field])...)
+	for _, mapping := range fieldMappings {
+		if (mapping.product == "" || o.hasProduct(mapping.product)) && (mapping.category == "" || o.hasCategory(mapping.category)) &&
+			(mapping.service == "" || o.hasService(mapping.service)) {
+			add(strings.Fields(mapping.names[field])...)
 		}
 	}
 	if o.Product != "" && !o.Sensor {

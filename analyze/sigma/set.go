@@ -28,8 +28,8 @@ type Rule struct {
 // has every rule.
 const originsMax = 1024
 
-// Counted reports whether hits of the rule count for a correlation.
-func (r *Rule) Counted() bool { return len(r.feeds) > 0 }
+// FeedsCorrelation reports whether hits of the rule count for a correlation.
+func (r *Rule) FeedsCorrelation() bool { return len(r.feeds) > 0 }
 
 // Set is a set of compiled rules. It is safe for concurrent use.
 type Set struct {
@@ -46,7 +46,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 	s := &Set{matchers: map[Origin]*matcher{}}
 	var filters []*rule.Rule
 	var refused []*rule.Error
-	keys := map[string]*rule.Rule{}
+	byID := map[string]*rule.Rule{}
 	seen := map[string]bool{}
 	for _, f := range files {
 		if seen[string(f.Text)] { // the same file from two places counts once
@@ -56,11 +56,11 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		rules, errs := rule.Read(f.Name, f.Text, options)
 		refused = append(refused, errs...)
 		for _, r := range rules {
-			if other := keys[r.ID]; r.ID != "" && other != nil {
+			if other := byID[r.ID]; r.ID != "" && other != nil {
 				refused = append(refused, refuse(r, "its id is that of "+other.File))
 				continue
 			}
-			keys[r.ID] = r
+			byID[r.ID] = r
 			if r.IsFilter {
 				filters = append(filters, r)
 			} else {

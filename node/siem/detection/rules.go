@@ -268,7 +268,7 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 	if r.sigmaRuleCount > 0 {
 		r.sigma = sigma.NewDetector(set)
 		if r.SigmaGroupsMax > 0 {
-			r.sigma.Limit(r.SigmaGroupsMax)
+			r.sigma.SetMaxGroups(r.SigmaGroupsMax)
 		}
 	}
 	r.swapLocked()

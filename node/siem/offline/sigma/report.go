@@ -128,7 +128,7 @@ type techniqueCoverage struct {
 
 func (r *run) printCoverage() error {
 	byTechnique := map[string]*techniqueCoverage{}
-	fed := r.evaluator.Fed()
+	fed := r.evaluator.SourcesSeen()
 	for i, rule := range r.set.Rules() {
 		for _, t := range rule.Techniques() {
 			c := byTechnique[t]

@@ -160,7 +160,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 	r.events++
 	countsForCorrelation := false
 	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
-		countsForCorrelation = countsForCorrelation || matched.Counted()
+		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation()
 		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
 		if !matched.Silent && matched.Window == nil {
 			r.recordFinding(sigma.Finding{Rule: matched, Event: e})

@@ -98,7 +98,7 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 		}
 		// Several rules may fetch the same event, so buffer it for correlations only once.
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
-		if rule.Counted() && !r.bufferedIDs[id] {
+		if rule.FeedsCorrelation() && !r.bufferedIDs[id] {
 			r.bufferedIDs[id] = true
 			r.buffered.Add(e)
 			if r.buffered.Size() > maxBufferedBytes {
