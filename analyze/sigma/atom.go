@@ -33,6 +33,7 @@ type atom struct {
 // newAtom returns the atom for t, and a key that is the same for equal comparisons.
 func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 	a := atom{slot: fieldSlot, otherSlot: otherSlot, test: t}
+	// A slot numbers a field that the rules use. Cased means that the comparison is case-sensitive.
 	key := fmt.Sprintf("%d %d %d %t", fieldSlot, otherSlot, t.Kind, t.Cased)
 	switch t.Kind {
 	case rule.Like:
@@ -52,6 +53,7 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 	case rule.Number, rule.TimePart:
 		a.useEventTime = t.Kind == rule.TimePart && eventTimeFields[t.Field]
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
+	// The field is compared with another field.
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)
 	}
@@ -60,6 +62,7 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 
 // foldPiece folds the case of p, keeping the bytes that stand for "?".
 func foldPiece(p string) string {
+	// AnyOne is the byte that stands for the "?" wildcard.
 	one := string([]byte{rule.AnyOne})
 	parts := strings.Split(p, one)
 	for i := range parts {

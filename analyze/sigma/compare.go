@@ -23,6 +23,8 @@ func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 		return true
 	}
 	if a.useEventTime && ev.heads[a.slot] == 0 && ev.e.Time != 0 {
+		// The field is absent, so use the event's own time. Order is the comparison operator, and Near is a number's
+		// value as a float64.
 		return a.test.Order.Holds(timePart(a.test.Part, ev.e.When()), a.test.Value.Near)
 	}
 	for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
@@ -60,6 +62,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 	case rule.TimePart:
 		at, ok := ev.timeValue(i)
 		return ok && t.Order.Holds(timePart(t.Part, at), t.Value.Near)
+	// Compare with each value of another field.
 	case rule.Other:
 		for l := ev.heads[a.otherSlot]; l != 0; l = ev.links[l].next {
 			if ev.compareFields(t, i, ev.links[l].field) {
@@ -170,6 +173,7 @@ func (ev *Evaluator) timeValue(i int32) (time.Time, bool) {
 	}
 	exact, ok := ev.number(i)
 	n := exact.Near
+	// A number outside this range is not taken for a timestamp.
 	if !ok || n < 1e8 || n > 1e18 {
 		return time.Time{}, false
 	}

@@ -61,6 +61,7 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 
 // linkInputs makes the rules that r names count for it. It returns the reason if it cannot.
 func (s *Set) linkInputs(r *Rule) string {
+	// Window holds the correlation settings of a rule. Correlates is set if the rule is a correlation of other rules.
 	if r.Window == nil {
 		return ""
 	}
@@ -80,6 +81,7 @@ func (s *Set) linkInputs(r *Rule) string {
 				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
 		}
 		source := s.rules[i]
+		// A rule that feeds a correlation raises no alert of its own, unless the correlation sets generate.
 		source.Silent = source.Silent || !r.Window.Generate
 		source.feeds = append(source.feeds, correlationInput{
 			r, part, source.fieldsFor(r.Window, r.Window.GroupBy), source.fieldsFor(r.Window, r.Window.Fields),

@@ -108,6 +108,7 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 			if ok {
 				var n rule.Exact
 				n, ok = ev.number(ev.links[ev.heads[input.values[0]]].field)
+				// Near is the number as a float64.
 				h.Number = n.Near
 			}
 		}

@@ -84,7 +84,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.m = m
 	ev.e = e
 	ev.generation++
-	// known stores the generation shifted left by one bit, so it must wrap before that overflows.
+	// atomResults stores the generation shifted left by one bit, so it must wrap before that overflows.
 	if ev.generation >= 1<<31 {
 		clear(ev.atomResults)
 		clear(ev.triggeredIn)
@@ -103,6 +103,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	for i := range fields {
 		f := &fields[i]
 		var slots []slot
+		// A field of the schema is looked up by its number, and any other field by its name.
 		if f.Name().Known() {
 			slots = m.byName[f.Name()]
 		} else {
@@ -157,6 +158,7 @@ func (ev *Evaluator) search() {
 func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
 	for _, a := range atoms {
 		stamp := uint64(ev.generation)<<32 | uint64(i)
+		// Skip an atom that already holds for this event, or was already tried on this field.
 		if ev.atomResults[a] == ev.generation<<1|1 || ev.atomTriedOn[a] == stamp {
 			continue // the same 4-gram often occurs in a value more than once
 		}
@@ -200,6 +202,7 @@ func (ev *Evaluator) eval(c *cond) bool {
 	return !ev.eval(&c.of[0])
 }
 
+// holds reports whether atom a holds for the current event, and caches the result.
 func (ev *Evaluator) holds(a int32) bool {
 	if k := ev.atomResults[a]; k>>1 == ev.generation {
 		return k&1 != 0

@@ -35,6 +35,7 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	}
 	slices.Sort(triggerQueries)
 	triggerQueries = slices.Compact(triggerQueries)
+	// The rule has no text that every matching event must contain, so only the log source can be tested.
 	if len(m.always) > 0 || len(triggerQueries) == 0 {
 		return sourceQuery, true
 	}
@@ -59,6 +60,7 @@ func (a *atom) filter(o Origin) string {
 	if text != "" {
 		value = "~" + strconv.Quote("(?i)"+regexp.QuoteMeta(text))
 	}
+	// A keyword may occur in any field.
 	if a.test.Field == "" {
 		return "*:" + value
 	}

@@ -62,6 +62,7 @@ func (in *index) addGram(literal string, n int32) {
 	best, score := uint32(0), math.MaxInt
 	for i := 0; i+4 <= len(literal); i++ {
 		g := binary.LittleEndian.Uint32([]byte(literal[i : i+4]))
+		// The lowest score wins. Each atom that already uses the gram adds 4, and each common character adds 2.
 		s := in.atomsPerGram[g] * 4
 		for _, c := range []byte(literal[i : i+4]) {
 			if strings.IndexByte(`etaoinsrhldcu ._\/-:`, c) >= 0 {

@@ -94,6 +94,7 @@ func (b *builder) cond(expr *rule.Expr) cond {
 
 func (b *builder) atom(t *rule.Test) int32 {
 	otherSlot := slot(0)
+	// The test compares its field with the field named by With.
 	if t.Kind == rule.Other {
 		otherSlot = b.field(t.With)
 	}

@@ -226,6 +226,7 @@ func fieldNames(field string, o Origin) []string {
 	}
 	if o.Product != "" && !o.Sensor {
 		for product := range strings.SplitSeq(o.Product, ",") {
+			// Add the schema fields into which normalization copies this field of the product.
 			add(normalize.Copies(product, field)...)
 		}
 	}

@@ -21,7 +21,8 @@ type Rule struct {
 	*rule.Rule
 	Number int  // its index in the set
 	Silent bool // its hits only count for correlations
-	feeds  []correlationInput
+	// feeds lists the correlations for which the rule's hits count.
+	feeds []correlationInput
 }
 
 // originsMax bounds the matchers of a set. A site has tens of log sources. Any beyond the limit share one matcher that

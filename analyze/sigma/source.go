@@ -216,6 +216,7 @@ func sourceKeyOf(e *event.Event) sourceKey {
 		if id := e.Find(event.WinlogEventID); id != nil {
 			key.id = uintValue(e, id)
 		}
+		// Event 4688 reports a process creation. Its category depends on which of its fields are missing.
 		if key.id == 4688 {
 			key.missingFields = missingFieldMask(e)
 		}
