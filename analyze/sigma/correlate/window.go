@@ -53,13 +53,13 @@ type group struct {
 
 // Window counts for one rule.
 type Window struct {
-	rule     *rule.Correlation
-	span     int64
-	need     int // hits required within the span; 0 if the condition is evaluated at the end
-	latest   int64
-	groups   map[string]*group
-	order    []*group // oldest first
-	hitCount int
+	rule      *rule.Correlation
+	span      int64
+	threshold int // hits required within the span; 0 if the condition is evaluated at the end
+	latest    int64
+	groups    map[string]*group
+	order     []*group // oldest first
+	hitCount  int
 
 	groupsMax, hitsMax int
 
@@ -71,7 +71,7 @@ func New(c *rule.Correlation) *Window {
 	return &Window{
 		rule:      c,
 		span:      int64(c.Timespan),
-		need:      min(c.Reached(), hitsMax),
+		threshold: min(c.Reached(), hitsMax),
 		groups:    map[string]*group{},
 		groupsMax: groupsMax,
 		hitsMax:   hitsMax,
@@ -82,7 +82,7 @@ func New(c *rule.Correlation) *Window {
 // count.
 func (w *Window) Limit(groups int) {
 	w.groupsMax = groups
-	w.hitsMax = max(groups*(hitsMax/groupsMax), w.need)
+	w.hitsMax = max(groups*(hitsMax/groupsMax), w.threshold)
 }
 
 // Groups is how many groups the window holds.
@@ -94,9 +94,9 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	w.latest = max(w.latest, h.Time)
 	w.closeExpired(w.latest-lateness, match)
 	g := w.groups[h.Group]
-	if g != nil && w.need == 0 && h.Time > g.windowStart+w.span {
+	if g != nil && w.threshold == 0 && h.Time > g.windowStart+w.span {
 		w.evaluateAtEnd(g, match)
-		w.forget(g)
+		w.deleteGroup(g)
 		g = nil
 	}
 	if g == nil {
@@ -113,9 +113,9 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	}
 	g.windowStart = min(g.windowStart, h.Time)
 	at := w.insert(g, h)
-	if w.need > 0 {
+	if w.threshold > 0 {
 		if first, last, ok := w.findFullSpan(g, at); ok {
-			w.fire(g, first, last, float64(w.need), match)
+			w.fire(g, first, last, float64(w.threshold), match)
 		}
 	}
 	for len(w.groups) > w.groupsMax || w.hitCount > w.hitsMax {
@@ -131,8 +131,8 @@ func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	switch {
 	case w.countsDistinct() || w.rule.Type == rule.TemporalOrdered:
 		n = 1
-	case w.need > 0:
-		n = min(n, w.need) // the group is quiet once it has fired
+	case w.threshold > 0:
+		n = min(n, w.threshold) // the group is quiet once it has fired
 	default:
 		n = min(n, repeatsMax)
 	}
@@ -144,7 +144,7 @@ func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 // insert adds a hit in time order, drops the hits that no window can hold any more, and returns the new hit's index.
 // Age is measured by the group's own time, because the clock of another group's device may be ahead.
 func (w *Window) insert(g *group, h Hit) int {
-	if w.need > 0 {
+	if w.threshold > 0 {
 		newest := h.Time
 		if n := len(g.hits); n > 0 {
 			newest = max(newest, g.hits[n-1].Time)
@@ -155,7 +155,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		w.drop(g, 0, old)
 	}
 	if w.countsDistinct() {
-		if i := slices.IndexFunc(g.hits, func(hit Hit) bool { return hit.same(&h, w.rule.Type) }); i >= 0 {
+		if i := slices.IndexFunc(g.hits, func(hit Hit) bool { return hit.sameDistinctKey(&h, w.rule.Type) }); i >= 0 {
 			if g.hits[i].Time > h.Time {
 				return i
 			}
@@ -189,7 +189,7 @@ func (w *Window) countsDistinct() bool {
 	return w.rule.Type == rule.ValueCount || w.rule.Type == rule.Temporal
 }
 
-func (h *Hit) same(hit *Hit, t rule.CorrelationType) bool {
+func (h *Hit) sameDistinctKey(hit *Hit, t rule.CorrelationType) bool {
 	if t == rule.Temporal {
 		return h.Rule == hit.Rule
 	}
@@ -206,8 +206,8 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	if w.rule.Type == rule.TemporalOrdered {
 		return w.findOrderedSpan(g)
 	}
-	for first := max(0, at-w.need+1); first <= at && first+w.need <= len(g.hits); first++ {
-		if last := first + w.need - 1; g.hits[last].Time-g.hits[first].Time <= w.span {
+	for first := max(0, at-w.threshold+1); first <= at && first+w.threshold <= len(g.hits); first++ {
+		if last := first + w.threshold - 1; g.hits[last].Time-g.hits[first].Time <= w.span {
 			return first, last, true
 		}
 	}
@@ -217,12 +217,12 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 // findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
 // a chain that reached it.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
-	begins := make([]int, w.need) // by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
-	events := make([]uint64, w.need)
+	begins := make([]int, w.threshold) // by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
+	events := make([]uint64, w.threshold)
 	for i := range g.hits {
 		h := &g.hits[i]
 		switch step := h.Rule; {
-		case step >= w.need:
+		case step >= w.threshold:
 		case step == 0:
 			begins[0] = i + 1
 			events[0] = h.Event
@@ -230,7 +230,7 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 			begins[step] = begins[step-1]
 			events[step] = h.Event
 		}
-		if b := begins[w.need-1]; b > 0 && h.Rule == w.need-1 && h.Time-g.hits[b-1].Time <= w.span {
+		if b := begins[w.threshold-1]; b > 0 && h.Rule == w.threshold-1 && h.Time-g.hits[b-1].Time <= w.span {
 			return b - 1, i, true
 		}
 	}
@@ -258,7 +258,7 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 		g := w.order[0]
 		// A group expires one span after the start of its window, or, in a sliding window, after its last hit.
 		reference := max(g.windowStart, g.quietUntil-w.span)
-		if w.need > 0 {
+		if w.threshold > 0 {
 			reference = g.added
 		}
 		switch {
@@ -267,9 +267,9 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 		case reference < now-w.span:
 			w.order = w.order[1:]
 			w.evaluateAtEnd(g, match)
-			w.forget(g)
+			w.deleteGroup(g)
 		// Fixed windows are queued in the order in which they began, so stop at the first open one.
-		case w.need == 0:
+		case w.threshold == 0:
 			return
 		default:
 			w.order = append(w.order[1:], g)
@@ -283,7 +283,7 @@ func (w *Window) End(match func(Match)) { w.closeExpired(math.MaxInt64, match) }
 
 // evaluateAtEnd evaluates a group whose window has ended.
 func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
-	if w.need > 0 || len(g.hits) == 0 {
+	if w.threshold > 0 || len(g.hits) == 0 {
 		return
 	}
 	count := w.measure(g.hits)
@@ -323,7 +323,7 @@ func (w *Window) measure(hits []Hit) float64 {
 	return sum
 }
 
-func (w *Window) forget(g *group) {
+func (w *Window) deleteGroup(g *group) {
 	w.drop(g, 0, len(g.hits))
 	g.deleted = true
 	delete(w.groups, g.key)
@@ -335,7 +335,7 @@ func (w *Window) evict() {
 		w.order = w.order[1:]
 		if !g.deleted {
 			w.Evicted++
-			w.forget(g)
+			w.deleteGroup(g)
 			return
 		}
 	}
