@@ -46,9 +46,10 @@ type group struct {
 	key         string
 	hits        []Hit // by time
 	windowStart int64 // for conditions evaluated at the end
-	quietUntil  int64
-	added       int64 // the window's latest time when the last hit came
-	deleted     bool
+	// After a match, the group ignores hits up to quietUntil.
+	quietUntil int64
+	added      int64 // the window's latest time when the last hit came
+	deleted    bool
 }
 
 // Window counts for one rule.
@@ -94,6 +95,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	w.latest = max(w.latest, h.Time)
 	w.closeExpired(w.latest-lateness, match)
 	g := w.groups[h.Group]
+	// The group's fixed window has ended before this hit, so evaluate it and start a new one.
 	if g != nil && w.threshold == 0 && h.Time > g.windowStart+w.span {
 		w.evaluateAtEnd(g, match)
 		w.deleteGroup(g)
@@ -226,6 +228,7 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 		case step == 0:
 			begins[0] = i + 1
 			events[0] = h.Event
+		// A chain advances only by an event other than the one that matched the previous step.
 		case begins[step-1] > 0 && events[step-1] != h.Event:
 			begins[step] = begins[step-1]
 			events[step] = h.Event
