@@ -76,7 +76,7 @@ func (s *Set) linkInputs(r *Rule) string {
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
-		case s.rules[i].Window != nil && s.rules[i].Window.Reached() == 0:
+		case s.rules[i].Window != nil && s.rules[i].Window.TriggerCount() == 0:
 			return fmt.Sprintf(
 				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
 		}

@@ -118,7 +118,7 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 		w.AddTimes(h, times, func(m correlate.Match) {
 			f := c.finding(input.correlation, m)
 			// A correlation with a lower bound fires on the current event, so it can feed further correlations.
-			if input.correlation.Window.Reached() > 0 {
+			if input.correlation.Window.TriggerCount() > 0 {
 				f.Event = ev.e
 				c.count(ev, input.then, 1, found)
 			}

@@ -72,7 +72,7 @@ func New(c *rule.Correlation) *Window {
 	return &Window{
 		rule:      c,
 		span:      int64(c.Timespan),
-		threshold: min(c.Reached(), hitsMax),
+		threshold: min(c.TriggerCount(), hitsMax),
 		groups:    map[string]*group{},
 		groupsMax: groupsMax,
 		hitsMax:   hitsMax,

@@ -176,8 +176,8 @@ func (co *Correlation) parseCondition(n *node) error {
 	return nil
 }
 
-// Reached returns the count at which the condition becomes true and stays true, or 0 if there is no such count.
-func (co *Correlation) Reached() int {
+// TriggerCount returns the count at which the condition becomes true and stays true, or 0 if there is no such count.
+func (co *Correlation) TriggerCount() int {
 	switch co.Type {
 	case EventCount, ValueCount:
 	case Temporal, TemporalOrdered:
