@@ -124,6 +124,7 @@ func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
 		op = And
 	}
 	x := join(op, all)
+	// The "neq" modifier negates the whole test.
 	if m.groups&groupNeq != 0 {
 		x = not(x)
 	}

@@ -15,6 +15,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	case v.kind == kindList || v.kind == kindMap:
 		return nil, v.errorf("%s wants a value, not more fields", m.name())
 	case v.kind == kindNull:
+		// m.groups has a bit for each kind of modifier on the key. Only "all" and "neq" may go with null.
 		if m.groups&^(groupAll|groupNeq) != 0 {
 			return nil, v.errorf("null takes no modifier")
 		}
@@ -24,6 +25,8 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
 	case m.groups&groupExists != 0:
 		return m.exists(v)
+	// The value names another field to compare with. before and after allow extra text on that side, as the contains,
+	// endswith and startswith modifiers do.
 	case m.groups&groupFieldRef != 0:
 		return []*Expr{testExpr(Test{
 			Field:    m.field,
@@ -164,6 +167,7 @@ var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 // expand replaces %name% with the values that the site defines for that name.
 func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	texts := []string{""}
+	// add appends each of more to each text so far. It returns false if that would give too many texts.
 	add := func(more ...string) bool {
 		if len(texts)*len(more) > formsMax {
 			return false
