@@ -137,13 +137,13 @@ func missingRuleError(refusals []Refusal, gid, sid uint32) error {
 	for _, r := range refusals {
 		if r.SID == sid {
 			return fmt.Errorf("rule %d is refused, so it can never match: %s:%d:%d: %s%s", sid, r.File, r.Line,
-				r.Column, colon(r.Keyword), r.Reason)
+				r.Column, withColon(r.Keyword), r.Reason)
 		}
 	}
 	return fmt.Errorf("no rule with sid %d (gid %d) is in these files", sid, gid)
 }
 
-func colon(keyword string) string {
+func withColon(keyword string) string {
 	if keyword == "" {
 		return ""
 	}

@@ -47,16 +47,16 @@ type tagSpec struct {
 
 // activeTag is a tag that is in force on a flow or a host.
 type activeTag struct {
-	gid, sid uint32
-	metric   tagMetric
-	left     uint64    // packets or bytes
-	until    time.Time // for the metric seconds
-	since    uint64    // number of the packet that began it
+	gid, sid    uint32
+	metric      tagMetric
+	left        uint64    // packets or bytes
+	until       time.Time // for the metric seconds
+	startPacket uint64    // number of the packet that began it
 }
 
 // consume reports whether the tag applies to the packet and whether it is exhausted, and deducts the packet from it.
 func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
-	if p.Number == t.since || p.Pseudo {
+	if p.Number == t.startPacket || p.Pseudo {
 		return false, false
 	}
 	switch t.metric {
@@ -87,7 +87,7 @@ func (w *Worker) startTags(s *sig) {
 		return
 	}
 	for _, spec := range s.tags {
-		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, since: w.pkt.Number}
+		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, startPacket: w.pkt.Number}
 		if spec.metric == tagSeconds {
 			t.until = w.pkt.Time.Add(time.Duration(spec.count) * time.Second)
 		}

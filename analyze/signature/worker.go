@@ -29,12 +29,12 @@ type Shared struct {
 // matching.
 func (s *Shared) Cut() uint64 { return s.aborted.Load() }
 
-// Lost returns how many counts and bits of hosts were evicted early because there were too many.
-func (s *Shared) Lost() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
+// Evicted returns how many counts and bits of hosts were evicted early because there were too many.
+func (s *Shared) Evicted() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
 
-// Limit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first worker
+// SetLimit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first worker
 // runs.
-func (s *Shared) Limit(entries int) {
+func (s *Shared) SetLimit(entries int) {
 	s.thresholds.Limit(entries)
 	s.rates.Limit(entries)
 	s.bits.Limit(entries)

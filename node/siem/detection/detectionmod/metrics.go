@@ -39,8 +39,8 @@ func (m *Module) applyLimits() {
 	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)
 	m.Limits.Watch(limits.PendingWebAttacks, m.Rules.WebAttacks)
 	shared := m.Rules.Shared
-	shared.Limit(m.Limits.Value(limits.RuleCounters))
-	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Lost() })
+	shared.SetLimit(m.Limits.Value(limits.RuleCounters))
+	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Evicted() })
 }
 
 func (m *Module) registerMetrics() {
@@ -62,7 +62,7 @@ func (m *Module) registerMetrics() {
 	m.Counter("fengsui_rule_searches_cut_total", "Searches of rules cut short because they would have taken too long.",
 		m.Rules.Shared.Cut)
 	m.Counter("fengsui_rule_memory_lost_total",
-		"Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Lost)
+		"Counts and bits of hosts forgotten early because there were too many.", m.Rules.Shared.Evicted)
 	m.Gauge("fengsui_indicators", "Indicators in force.", func() uint64 { return uint64(m.Status().Indicators) })
 	m.Gauge("fengsui_blocked", "Block list entries in force.", func() uint64 { return uint64(m.Status().Blocked) })
 }

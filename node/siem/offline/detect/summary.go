@@ -88,7 +88,7 @@ func (j *job) summary() Summary {
 	for _, src := range j.sources {
 		s.filtered += src.Counters().Filtered
 	}
-	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Lost()
+	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Evicted()
 	if j.eveOut != nil {
 		s.records = j.eveOut.Lines()
 		s.eveFile = j.opts.eve
