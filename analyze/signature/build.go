@@ -103,6 +103,7 @@ func (b *builder) build() (*sig, *Refusal) {
 func (b *builder) option(o rule.Option) *Refusal {
 	k, ok := b.c.keywords[o.Name]
 	if !ok {
+		// The option is not in the keyword table. It may be a sticky buffer, a transaction field or a transform.
 		if bf := findBuffer(o.Name); bf != nil && !o.HasValue {
 			b.setBuffer(bf)
 			return nil
@@ -137,6 +138,7 @@ func (b *builder) option(o rule.Option) *Refusal {
 	return nil
 }
 
+// refuse returns the refusal for an option's error, positioned at the error's offset within the value.
 func (b *builder) refuse(o rule.Option, err error) *Refusal {
 	pos := o.ValuePos
 	var at *valueError

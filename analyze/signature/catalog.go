@@ -52,7 +52,8 @@ type catalog struct {
 	files    appSet // protocols that carry files
 	fileDirs [appsMax]field.Dirs
 	stages   [appsMax]field.Stages
-	silent   [appsMax]func(v *field.View) bool
+	// silent holds, for each protocol, a function that reports whether a side of a transaction was never sent.
+	silent [appsMax]func(v *field.View) bool
 }
 
 // fieldCatalog is the catalog of this build. It is read-only.

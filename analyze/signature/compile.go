@@ -116,6 +116,7 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 		}
 		m := *s
 		m.src, m.dst, m.srcPort, m.dstPort = s.dst, s.src, s.dstPort, s.srcPort
+		// Duplicate marks the mirror. Home is the end in the home network, so it swaps too.
 		m.Duplicate, m.Home = true, s.Home.Other()
 		sigs = append(sigs, &m)
 		*c.sortKeyOf(&m) = *c.sortKeyOf(s)

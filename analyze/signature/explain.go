@@ -239,6 +239,7 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	existing := e.attempts[key]
 	switch {
 	case existing == nil && len(e.attempts) >= explainAttemptsMax:
+		// Overlooked counts the attempts that are not listed.
 		e.out.Overlooked++
 	case existing == nil:
 		e.attempts[key] = a

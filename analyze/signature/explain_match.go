@@ -133,6 +133,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
 		return nil // the rule is for the other side
 	}
+	// Looked counts the transaction sides that were inspected.
 	e.out.Looked++
 	if !t.traceHeader() {
 		return t
@@ -393,6 +394,7 @@ func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.V
 // traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest. labels, if not nil,
 // names each value and replaces label.
 func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
+	// Reached is the number of keywords that held before the first failure.
 	best, at := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
 		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})

@@ -88,6 +88,7 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	}
 	for i := range s.thresholds {
 		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, flowID)
+		// Every threshold counts the match, even if an earlier one has already silenced it.
 		silent = !w.shared.thresholds.Pass(&s.thresholds[i], key, now) || silent
 	}
 	for i := range s.rate {

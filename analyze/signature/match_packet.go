@@ -68,8 +68,9 @@ func (w *Worker) gatherCandidates(g *group) {
 	}
 }
 
-// payload returns the packet bytes that rules may inspect. It returns nil for a packet that encapsulates another, and
-// for a flow that has switched to encryption.
+// payload returns the packet bytes that rules may inspect. It returns nil for a pseudo packet, which only flushes a
+// flow, and for a packet that encapsulates another (Carrier). It also returns nil for a direction that is no longer
+// matched in order to shed load (Cut), and for a flow that has become encrypted or bypassed (NoPayload).
 func (w *Worker) payload() []byte {
 	if w.pkt.Pseudo || w.pkt.Carrier ||
 		w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
@@ -105,6 +106,8 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
 		return false
 	}
+	// The rule's protocols must include that of the flow or of the current transaction. The direction must match too,
+	// unless the rule sees both sides.
 	if s.apps != 0 && (w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0) ||
 		!s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
@@ -131,6 +134,7 @@ func (w *Worker) meetsConditions(s *sig) bool {
 	if s.established && !w.isEstablished() || s.notEstablished && (w.flow == nil || w.isEstablished()) {
 		return false
 	}
+	// Rebuilt means that the packet was reassembled from fragments.
 	if s.onlyFrag && !p.Rebuilt || s.noFrag && p.Rebuilt {
 		return false
 	}

@@ -364,8 +364,10 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 	}
 	w.scratch.StartRule()
 	if s.dce {
+		// The rule reads numbers in the byte order of the DCE/RPC call. Little means little-endian.
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
+	// The payload keywords must have matched earlier in this direction, or match now.
 	if s.payload != nil && !(w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)) &&
 		!w.payloadMatches(s) {
 		return false

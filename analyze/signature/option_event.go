@@ -70,6 +70,7 @@ func optStreamEvent(b *builder, o rule.Option) error {
 		return errorAt(0, "stream event %q is not raised here", name)
 	}
 	b.needsPerPacketCheck = true
+	// StreamEvents is a bit set in 64-bit words, indexed by event.
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.pkt.StreamEvents[e>>6]&(1<<(e&63)) != 0 })
 	return nil
 }

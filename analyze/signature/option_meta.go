@@ -10,6 +10,8 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
+// metaKeywords returns the keywords that describe a rule. addressOK marks those that still let a rule be evaluated only
+// once per flow and direction.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
 		"msg":       {value: valueNeeded, parse: optMsg, addressOK: true},
@@ -143,6 +145,7 @@ func optConfig(b *builder, o rule.Option) error {
 	}
 	switch strings.Join(strings.Fields(parts[2]), " ") {
 	case "scope tx":
+		// TakeLog returns true only once, so calling it here keeps the event from being logged.
 		b.out.txEffects = append(b.out.txEffects, func(v *field.View) { v.Tx.Base().TakeLog() })
 	default:
 		return errorAt(0, "scope is not tx")

@@ -423,6 +423,7 @@ func hasIPOption(options []byte, want uint8) bool {
 			return true
 		}
 		switch {
+		// Type 0 ends the list, and type 1 is one byte of padding. Every other option has a length byte.
 		case options[0] == 0:
 			return false
 		case options[0] == 1:

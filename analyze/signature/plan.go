@@ -183,6 +183,7 @@ func (b *builder) classify() (keyword string, err error) {
 		s.phase = phaseTx
 		for i := range s.parts {
 			p := &s.parts[i]
+			// Absence, and conditions on the end of a growing buffer, can be decided only when the side is complete.
 			s.needsCompleteSide = s.needsCompleteSide || p.absent || p.buffer.grows && needsEnd(p.program)
 		}
 		for i := range s.txChecks {

@@ -147,6 +147,8 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 		switch {
 		case s.phase == phaseAddress:
 			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.address = append(g.address, s.num) })
+		// choice.part says where the rule's prefilter pattern is searched: in the payload, or in the transaction buffer
+		// with that index. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
 			a.addPayload(s, choice)
 		case s.phase == phasePacket:

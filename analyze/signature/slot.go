@@ -77,6 +77,7 @@ func classifyPorts(sets []*address.Ports) portClasses {
 	}
 	c.classOf = make([]uint16, 1<<16)
 	known := map[string]uint16{}
+	// Between two edges, all ports belong to the same sets. Ranges with the same membership form one class.
 	members := make([]byte, len(sets))
 	for i, from := range edges {
 		to := 1 << 16
@@ -173,6 +174,7 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 
 // make builds the table of a class. The caller holds mu.
 func (t *tables) make(s *slot, k classKey) *prefilter.Table {
+	// Unpack the key; see slot.key.
 	app := flow.App(k >> 32)
 	dst := s.dst.port(uint16(k >> 16))
 	src := s.src.port(uint16(k))

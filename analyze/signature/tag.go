@@ -99,6 +99,7 @@ func (w *Worker) startTags(s *sig) {
 			}
 			w.shared.tags.add(addr, t)
 		case !spec.host && w.flow != nil:
+			// rare returns the part of the flow's state that is allocated only when needed.
 			r := w.rare()
 			r.tags = addTag(r.tags, t)
 		}

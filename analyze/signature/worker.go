@@ -32,8 +32,8 @@ func (s *Shared) Cut() uint64 { return s.aborted.Load() }
 // Evicted returns how many counts and bits of hosts were evicted early because there were too many.
 func (s *Shared) Evicted() uint64 { return s.thresholds.Lost() + s.rates.Lost() + s.bits.Lost() }
 
-// SetLimit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first worker
-// runs.
+// SetLimit sets the capacity of each of the tables of thresholds, rate filters and bits. Call it before the first
+// worker runs.
 func (s *Shared) SetLimit(entries int) {
 	s.thresholds.Limit(entries)
 	s.rates.Limit(entries)
