@@ -141,23 +141,23 @@ func parsePort(text string) (uint16, error) {
 func subtractPorts(included, excluded []portSpan) []portSpan {
 	slices.SortFunc(included, func(a, b portSpan) int { return int(a.lo) - int(b.lo) })
 	var spans []portSpan
-	var have [65536 / 64]uint64
+	var bitmap [65536 / 64]uint64
 	for _, s := range included {
 		for p := int(s.lo); p <= int(s.hi); p++ {
-			have[p>>6] |= 1 << (p & 63)
+			bitmap[p>>6] |= 1 << (p & 63)
 		}
 	}
 	for _, s := range excluded {
 		for p := int(s.lo); p <= int(s.hi); p++ {
-			have[p>>6] &^= 1 << (p & 63)
+			bitmap[p>>6] &^= 1 << (p & 63)
 		}
 	}
 	for p := 0; p < 65536; p++ {
-		if have[p>>6]&(1<<(p&63)) == 0 {
+		if bitmap[p>>6]&(1<<(p&63)) == 0 {
 			continue
 		}
 		lo := p
-		for p+1 < 65536 && have[(p+1)>>6]&(1<<((p+1)&63)) != 0 {
+		for p+1 < 65536 && bitmap[(p+1)>>6]&(1<<((p+1)&63)) != 0 {
 			p++
 		}
 		spans = append(spans, portSpan{uint16(lo), uint16(p)})

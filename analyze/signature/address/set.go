@@ -156,10 +156,10 @@ func parseNetwork(text, base, mask string) ([]span, error) {
 		return nil, fmt.Errorf("%q is not a network", text)
 	}
 	p = p.Masked()
-	return []span{{p.Addr(), lastOf(p)}}, nil
+	return []span{{p.Addr(), lastAddr(p)}}, nil
 }
 
-func lastOf(p netip.Prefix) netip.Addr {
+func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {
 		b[i/8] |= 0x80 >> (i % 8)
@@ -192,18 +192,18 @@ func subtract(included, excluded []span) []span {
 	var remaining []span
 	for _, s := range included {
 		rest, covered := s, false
-		for _, o := range excluded {
-			if o.lo.Is4() != rest.lo.Is4() || o.hi.Less(rest.lo) || rest.hi.Less(o.lo) {
+		for _, hole := range excluded {
+			if hole.lo.Is4() != rest.lo.Is4() || hole.hi.Less(rest.lo) || rest.hi.Less(hole.lo) {
 				continue
 			}
-			if rest.lo.Less(o.lo) {
-				remaining = append(remaining, span{rest.lo, o.lo.Prev()})
+			if rest.lo.Less(hole.lo) {
+				remaining = append(remaining, span{rest.lo, hole.lo.Prev()})
 			}
-			if !o.hi.Less(rest.hi) {
+			if !hole.hi.Less(rest.hi) {
 				covered = true
 				break
 			}
-			rest.lo = o.hi.Next()
+			rest.lo = hole.hi.Next()
 		}
 		if !covered {
 			remaining = append(remaining, rest)
