@@ -50,6 +50,7 @@ func (s *Set) Contains(a netip.Addr) bool {
 func Parse(text string, vars Vars) (*Set, error) {
 	var included, excluded []span
 	all, negatedOnly := false, true
+	// Visit each member of the expression, starting without negation at depth 0.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		spans, err := parseMember(member)
 		if err != nil {
