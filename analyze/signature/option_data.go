@@ -189,7 +189,7 @@ func optDataset(b *builder, o rule.Option) error {
 			return d.Remove(data)
 		}
 		_, ok := d.Has(data)
-		return d.Takes(data) && ok == (command == "isset")
+		return d.IsValidValue(data) && ok == (command == "isset")
 	}}, false)
 	return nil
 }

@@ -45,22 +45,22 @@ func (s *Set) Load(text string, scored bool) error {
 func (s *Set) decode(text string) ([]byte, error) {
 	switch s.Kind {
 	case MD5, SHA256:
-		return s.digest(text)
+		return s.decodeDigest(text)
 	case IPv4, IP:
-		return s.address(text)
+		return s.decodeAddress(text)
 	}
 	return base64.StdEncoding.DecodeString(text)
 }
 
-func (s *Set) digest(text string) ([]byte, error) {
+func (s *Set) decodeDigest(text string) ([]byte, error) {
 	raw, err := hex.DecodeString(text)
-	if err == nil && !s.Takes(raw) {
+	if err == nil && !s.IsValidValue(raw) {
 		err = fmt.Errorf("%d bytes are not a valid %s", len(raw), s.Kind)
 	}
 	return raw, err
 }
 
-func (s *Set) address(text string) ([]byte, error) {
+func (s *Set) decodeAddress(text string) ([]byte, error) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
 		return nil, err
@@ -76,9 +76,9 @@ func (s *Set) address(text string) ([]byte, error) {
 func (s *Set) decodeJSONValue(text string) ([]byte, error) {
 	switch s.Kind {
 	case MD5, SHA256:
-		return s.digest(text)
+		return s.decodeDigest(text)
 	case IPv4, IP:
-		return s.address(text)
+		return s.decodeAddress(text)
 	}
 	return []byte(text), nil
 }

@@ -115,8 +115,8 @@ func (s *Set) HasDomain(name []byte) bool {
 	return ok
 }
 
-// Takes reports whether the value is valid for the set's kind.
-func (s *Set) Takes(value []byte) bool {
+// IsValidValue reports whether the value is valid for the set's kind.
+func (s *Set) IsValidValue(value []byte) bool {
 	var buf [16]byte
 	_, ok := s.normalize(value, &buf)
 	return ok
@@ -172,7 +172,7 @@ func (s *Set) Text() []byte {
 	s.mu.RLock()
 	lines := make([]string, 0, len(s.values))
 	for v := range s.values {
-		lines = append(lines, s.line(v))
+		lines = append(lines, s.formatValue(v))
 	}
 	s.mu.RUnlock()
 	slices.Sort(lines)
@@ -182,7 +182,7 @@ func (s *Set) Text() []byte {
 	return []byte(strings.Join(lines, "\n") + "\n")
 }
 
-func (s *Set) line(value string) string {
+func (s *Set) formatValue(value string) string {
 	switch s.Kind {
 	case MD5, SHA256:
 		return hex.EncodeToString([]byte(value))
