@@ -46,7 +46,8 @@ type Set struct {
 	// Save is the name of the file the set is to be written to, "" for none.
 	Save string
 
-	mu       sync.RWMutex
+	mu sync.RWMutex
+	// values maps the normalized form of each value to its reputation score.
 	values   map[string]uint16
 	maxBytes int
 	used     int
