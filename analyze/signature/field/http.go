@@ -141,8 +141,8 @@ func httpFileEnded(v *View, i int) bool {
 	return httpOf(v).Side(v.Dir).Body.Done
 }
 
-// httpFields makes a buffer of "Name: value" lines.
-func httpFields(name string, dirs Dirs) Buffer {
+// httpHeaderLines makes a buffer of "Name: value" lines.
+func httpHeaderLines(name string, dirs Dirs) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(httpproto.InBody), Multi: true,
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -210,8 +210,8 @@ func http() Protocol {
 		}),
 		httpSide("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
 		httpSide("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
-		httpFields("http.request_header", ToServer),
-		httpFields("http.response_header", ToClient),
+		httpHeaderLines("http.request_header", ToServer),
+		httpHeaderLines("http.response_header", ToClient),
 		httpBody("http.request_body", ToServer),
 		httpBody("http.response_body", ToClient),
 		{

@@ -94,7 +94,7 @@ func http2() Protocol {
 
 // withDNS adds the DNS keywords, for rules that match a stream and the DNS message that it carries (RFC 8484).
 func withDNS(p *Protocol) {
-	carried := func(v *View) *View {
+	dnsView := func(v *View) *View {
 		if t := v.Tx.(*http2proto.Transaction).DNS[v.Dir]; t != nil {
 			return &View{Tx: t, Dir: v.Dir, Now: v.Now}
 		}
@@ -105,7 +105,7 @@ func withDNS(p *Protocol) {
 		get := b.Get
 		b.Need = After(httpproto.Done)
 		b.Get = func(v *View, i int, scratch []byte) ([]byte, bool) {
-			v = carried(v)
+			v = dnsView(v)
 			if v == nil {
 				return nil, false
 			}
@@ -117,7 +117,7 @@ func withDNS(p *Protocol) {
 		get := n.Get
 		n.Need = After(httpproto.Done)
 		n.Get = func(v *View, i int) (uint64, bool) {
-			v = carried(v)
+			v = dnsView(v)
 			if v == nil {
 				return 0, false
 			}

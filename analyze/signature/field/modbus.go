@@ -30,10 +30,10 @@ var modbusTypes = map[string]modbusproto.Access{
 
 // modbusRule is a parsed modbus keyword. Nil conditions always hold.
 type modbusRule struct {
-	unit, code, sub, address, value *number.Condition
-	category                        modbusproto.Category // 0 means any category
-	categoryNegated                 bool
-	access                          modbusproto.Access // the function must have all of these bits
+	unit, function, subfunction, address, value *number.Condition
+	category                                    modbusproto.Category // 0 means any category
+	categoryNegated                             bool
+	access                                      modbusproto.Access // the function must have all of these bits
 }
 
 // parseModbus reads the value of modbus: "unit 1-10, function 8, subfunction 4", "function !public",
@@ -50,7 +50,7 @@ func parseModbus(value string) (func(v *View) bool, error) {
 		}
 	}
 	switch {
-	case r.sub != nil && r.code == nil:
+	case r.subfunction != nil && r.function == nil:
 		return nil, fmt.Errorf("subfunction without function")
 	case (r.address != nil || r.value != nil) && r.access == 0:
 		return nil, fmt.Errorf("address and value belong to access")
@@ -76,14 +76,14 @@ func (r *modbusRule) parsePart(word, text string) error {
 	case "unit":
 		return parseInto(&r.unit, 255)
 	case "subfunction":
-		return parseInto(&r.sub, 65535)
+		return parseInto(&r.subfunction, 65535)
 	case "address":
 		return parseInto(&r.address, 65535)
 	case "value":
 		return parseInto(&r.value, 65535)
 	case "function":
 		if _, err := strconv.ParseUint(text, 0, 8); err == nil {
-			return parseInto(&r.code, 255)
+			return parseInto(&r.function, 255)
 		}
 		name, negated := strings.CutPrefix(text, "!")
 		c, ok := modbusCategories[strings.TrimSpace(name)]
@@ -127,8 +127,8 @@ func (r *modbusRule) parseAccess(text string) error {
 func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 	request := &t.Request
 	holds := func(c *number.Condition, n uint64) bool { return c == nil || c.Match(n) }
-	if !holds(r.unit, uint64(t.Unit)) || !holds(r.code, uint64(request.Function)) ||
-		r.sub != nil && (!request.HasSub || !r.sub.Match(uint64(request.Subfunction))) {
+	if !holds(r.unit, uint64(t.Unit)) || !holds(r.function, uint64(request.Function)) ||
+		r.subfunction != nil && (!request.HasSub || !r.subfunction.Match(uint64(request.Subfunction))) {
 		return false
 	}
 	// The function must be in the category or, if the category is negated, outside it.
