@@ -107,6 +107,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		if !side.Seen {
 			side = &c.Sides[flow.ToServer]
 		}
+		// Without any_frag, only the first fragment of a call matches.
 		if !side.Seen || !anyFragment && !side.First {
 			return false
 		}

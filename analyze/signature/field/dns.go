@@ -7,6 +7,8 @@ import (
 
 func dnsOf(v *View) *dnsproto.Transaction { return v.Tx.(*dnsproto.Transaction) }
 
+// dnsBuffer defines a buffer keyword whose values become available once the message is parsed. get returns value i, or
+// false if there is none.
 func dnsBuffer(dirs Dirs, get func(m *dnsproto.Message, i int) ([]byte, bool), names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(dnsproto.Done), Multi: true,
@@ -89,6 +91,8 @@ func dnsNames(prefix string) []Buffer {
 	}
 }
 
+// dnsNumber defines a numeric keyword with values up to limit. words gives names that a rule may use in place of
+// numbers.
 func dnsNumber(
 	name string,
 	limit uint64,

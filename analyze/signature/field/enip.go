@@ -19,6 +19,7 @@ func enipPDU(v *View) *enipproto.PDU {
 	return nil
 }
 
+// enipNumber defines a numeric keyword with one value per message. names lists its spellings, separated by spaces.
 func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
 	return Number{
 		Names: strings.Fields(names),

@@ -59,6 +59,8 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 	}
 }
 
+// httpRequest defines a single-valued buffer over the request. Need holds the required parser progress for the request
+// and for the response, in that order.
 func httpRequest(name string, need int, get func(r *httpproto.Request) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: ToServer, Need: Need{need, 0},
@@ -114,6 +116,7 @@ func httpResponseLine(v *View, i int, scratch []byte) ([]byte, bool) {
 	return append(append(scratch, line...), "\r\n"...), true
 }
 
+// httpBody defines a buffer for a message body, which grows as more of it arrives.
 func httpBody(name string, dirs Dirs) Buffer {
 	b := httpSide(name, dirs, httpproto.InBody, func(m *httpproto.Message) []byte {
 		if len(m.Body.Data) == 0 {
@@ -141,7 +144,7 @@ func httpFileEnded(v *View, i int) bool {
 	return httpOf(v).Side(v.Dir).Body.Done
 }
 
-// httpHeaderLines makes a buffer of "Name: value" lines.
+// httpHeaderLines defines a buffer with one "Name: value" line for each header.
 func httpHeaderLines(name string, dirs Dirs) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(httpproto.InBody), Multi: true,

@@ -85,6 +85,7 @@ func http2() Protocol {
 		Names: []string{"http2.settings"},
 		Dirs:  Both,
 		Value: ValueNeeded,
+		// Settings may arrive later, so the test is repeated until the side is complete.
 		Late:  true,
 		Parse: parseHTTP2Settings,
 	})

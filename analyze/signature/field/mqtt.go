@@ -122,6 +122,8 @@ func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	return func(n uint64) bool { return (n&mask == want) != differs }, nil
 }
 
+// mqttFlags defines a keyword that matches if the flags of any message of the transaction meet the rule's list; see
+// parseFlagList.
 func mqttFlags(name string, bits map[string]uint64, get func(msg *mqttproto.Message) (uint64, bool)) Test {
 	return Test{
 		Names: []string{name},

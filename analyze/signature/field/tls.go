@@ -24,6 +24,8 @@ func tlsBuffer(
 	}
 }
 
+// tlsText defines a single-valued buffer for a text that is derived from a hello message. An empty text counts as
+// absent.
 func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(tlsproto.HelloDone),
@@ -80,6 +82,7 @@ func tlsChainDER(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bo
 	return t.Chain[dir][i].DER, true
 }
 
+// tlsRandom returns a getter for bytes [from, to) of the 32-byte random value in a side's hello message.
 func tlsRandom(from, to int) func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool) {
 	return func(t *tlsproto.Transaction, dir flow.Direction, i int) ([]byte, bool) {
 		random := t.Client.Random
@@ -160,6 +163,7 @@ func tls() Protocol {
 				Names: []string{"ssl_state"},
 				Dirs:  Both,
 				Value: ValueNeeded,
+				// The test is repeated as messages arrive, until the hello is done.
 				Late:  true,
 				Until: tlsproto.HelloDone,
 				Parse: parseSSLState,
@@ -250,6 +254,7 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 			word = strings.TrimSpace(rest)
 		}
 		v, ok := tlsVersions[strings.ToLower(word)]
+		// The bare forms such as "1.2" are valid only for tls.version.
 		if !ok || word[0] >= '0' && word[0] <= '9' {
 			return nil, fmt.Errorf("version %q is not sslv2, sslv3 or tls1.0 to tls1.3", word)
 		}
