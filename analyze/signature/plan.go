@@ -43,7 +43,7 @@ func (b *builder) addList(l *stepList) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored, b.out.usesAbsoluteOffsets = hasDepth(program), program.Placed()
+		b.out.anchored, b.out.usesAbsoluteOffsets = hasDepth(program), program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
 		b.out.realPacket = true

@@ -5,9 +5,9 @@ import "math"
 // unbounded is the end of a range that has no limit.
 const unbounded = math.MaxInt32
 
-// Placed reports whether any keyword depends on an absolute position, so that it matters where the buffer begins. A
+// UsesAbsoluteOffsets reports whether any keyword depends on an absolute position, so that it matters where the buffer begins. A
 // relative keyword with no predecessor counts as absolute.
-func (p *Program) Placed() bool {
+func (p *Program) UsesAbsoluteOffsets() bool {
 	for i, step := range p.steps {
 		var relative bool
 		switch t := step.(type) {

@@ -93,7 +93,7 @@ func NewProgram(steps []Step) *Program {
 		}
 		for _, earlier := range steps[:i] {
 			if r, ok := earlier.(*Regex); ok {
-				r.followed = true
+				r.positionMatters = true
 			}
 		}
 		for j := i - 1; j >= 0; j-- {
@@ -242,12 +242,12 @@ func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 
 // Regex is the pcre keyword.
 type Regex struct {
-	Expr         *pcre.Regex
-	Relative     bool // starts where the last match ended
-	Negated      bool
-	Groups       []Group
-	hasDependent bool
-	followed     bool // a relative keyword comes later, so the match position matters
+	Expr            *pcre.Regex
+	Relative        bool // starts where the last match ended
+	Negated         bool
+	Groups          []Group
+	hasDependent    bool
+	positionMatters bool // a relative keyword comes later, so the match position matters
 }
 
 func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
@@ -260,7 +260,7 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 	subject := b.Data[base:]
 	// The position of the match is not needed, so the cheaper Match is enough.
-	if r.Negated || !r.followed && r.Groups == nil {
+	if r.Negated || !r.positionMatters && r.Groups == nil {
 		if r.Expr.Match(&s.Regex, subject) == r.Negated {
 			s.stop = s.stop || !r.Relative && !r.Negated
 			return false

@@ -29,8 +29,8 @@ type Span struct{ From, To int }
 // recorder wraps each keyword while a program is traced.
 type recorder struct {
 	inner Step
-	at    int
-	run   *traceState
+	index int
+	state *traceState
 }
 
 // traceState collects the data of the recorders.
@@ -43,8 +43,8 @@ type traceState struct {
 
 // match implements Step: it notes how far the search has come, then lets the keyword do its work.
 func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
-	t := r.run
-	t.path = append(t.path[:r.at], s.offset)
+	t := r.state
+	t.path = append(t.path[:r.index], s.offset)
 	if len(t.path) > len(t.best) {
 		t.best = append(t.best[:0], t.path...)
 		t.variables = append(t.variables, s.Values)
@@ -62,9 +62,9 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	run := &traceState{}
 	traced := &Program{}
 	for i, step := range p.steps {
-		traced.steps = append(traced.steps, &recorder{inner: step, at: i, run: run})
+		traced.steps = append(traced.steps, &recorder{inner: step, index: i, state: run})
 	}
-	traced.steps = append(traced.steps, &recorder{inner: endStep{}, at: len(p.steps), run: run})
+	traced.steps = append(traced.steps, &recorder{inner: endStep{}, index: len(p.steps), state: run})
 	traced.memoKinds = make([]memoKind, len(traced.steps)) // no memoization, so that every attempt is recorded
 	before := s.Exceeds
 	t := Trace{Matched: traced.Match(s, b), Near: Span{-1, -1}}
