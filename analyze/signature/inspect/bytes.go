@@ -77,6 +77,7 @@ func parseText(data []byte, base int) (value uint64, used int) {
 		high, low := bits.Mul64(value, uint64(base))
 		sum, carry := bits.Add64(low, uint64(digitValue(data[i])), 0)
 		if high != 0 || carry != 0 {
+			// Saturate on overflow.
 			sum = ^uint64(0)
 		}
 		value = sum
@@ -132,7 +133,7 @@ const (
 	ShiftRight
 )
 
-// ByteTest is byte_test.
+// ByteTest is the keyword byte_test. It reads a number from the buffer and compares it with Value.
 type ByteTest struct {
 	Source  Source
 	Op      Operator
@@ -167,7 +168,8 @@ func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	return ok != t.Negated && p.next(index+1, s, b)
 }
 
-// ByteJump is byte_jump.
+// ByteJump is the keyword byte_jump. It reads a number and moves the position of later relative keywords by that many
+// bytes.
 type ByteJump struct {
 	Source     Source
 	Multiplier uint64
@@ -206,7 +208,7 @@ func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	return p.next(index+1, s, b)
 }
 
-// ByteExtract is byte_extract.
+// ByteExtract is the keyword byte_extract. It reads a number into a variable for later keywords.
 type ByteExtract struct {
 	Source     Source
 	Into       Var
@@ -228,7 +230,7 @@ func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	return p.next(index+1, s, b)
 }
 
-// ByteMath is byte_math.
+// ByteMath is the keyword byte_math. It reads a number, applies Op with Right, and stores the result in a variable.
 type ByteMath struct {
 	Source Source
 	Op     Operator

@@ -103,6 +103,7 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		if p.next(index+1, s, b) {
 			return true
 		}
+		// Try a later occurrence only if it could change the result of the following keywords.
 		if s.stop || !c.hasDependent || c.EndsWith || p.failsFromLaterStarts(index+1) {
 			return false
 		}

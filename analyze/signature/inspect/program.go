@@ -129,6 +129,8 @@ func isRelative(step Step) bool {
 	return false
 }
 
+// markDependent marks a content or pcre step as one that a later relative keyword depends on, and reports whether the
+// step is of such a type.
 func markDependent(step Step) bool {
 	switch t := step.(type) {
 	case *Content:
@@ -169,7 +171,7 @@ func (p *Program) run(s *Scratch, b *Buffer) bool {
 	return ok
 }
 
-// next runs the program from the keyword with index at.
+// next runs the program from the keyword at index, and skips an attempt that is known to fail.
 func (p *Program) next(index int, s *Scratch, b *Buffer) bool {
 	if index == len(p.steps) {
 		return true
@@ -218,7 +220,7 @@ func (c *Check) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	return p.next(index+1, s, b)
 }
 
-// DataAt is isdataat.
+// DataAt is the keyword isdataat, which tests whether the buffer extends to an offset.
 type DataAt struct {
 	Offset   Number
 	Relative bool

@@ -240,7 +240,7 @@ func explainDataAt(d *DataAt, s *Scratch, b *Buffer) string {
 	return fmt.Sprintf("the buffer ends at %d, the rule asks for data at %d", len(b.Data), offset)
 }
 
-// comparisons are the signs of byte_test's operators. Never written.
+// comparisons holds the symbols of byte_test's operators. It is read-only.
 var comparisons = map[Operator]string{
 	Less:         "<",
 	Greater:      ">",
