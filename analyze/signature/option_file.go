@@ -93,7 +93,7 @@ func optFileSize(b *builder, o rule.Option) error {
 		return err
 	}
 	b.addFileCheck(o.Name, dirs, func(f *file.File) bool {
-		return (f.State == file.Closed || cond.Rising()) && cond.Match(f.Size)
+		return (f.State == file.Closed || cond.IsLowerBound()) && cond.Match(f.Size)
 	})
 	return nil
 }

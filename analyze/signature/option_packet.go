@@ -161,7 +161,7 @@ func optDsize(b *builder, o rule.Option) error {
 	if maxSize, ok := cond.Max(); ok {
 		b.out.dsizeMax = int(maxSize)
 	}
-	if cond.Unlike() || !cond.Match(0) { // the rule needs bytes, so they must be inspectable
+	if cond.IsNotEqual() || !cond.Match(0) { // the rule needs bytes, so they must be inspectable
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
 	return nil

@@ -76,7 +76,7 @@ func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o ru
 		t := appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late}
 		get := k.Get
 		// This condition needs the complete list of values. Any other holds as soon as one value matches.
-		if m.Waits() {
+		if m.NeedsAllValues() {
 			c.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
 			return t, nil

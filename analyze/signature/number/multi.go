@@ -112,14 +112,14 @@ func (m *Multi) parseSlice(text string) (err error) {
 	return nil
 }
 
-// Waits reports whether the condition can only be evaluated when all values are known.
-func (m *Multi) Waits() bool { return m.selector != anyOf || m.sliced }
+// NeedsAllValues reports whether the condition can only be evaluated when all values are known.
+func (m *Multi) NeedsAllValues() bool { return m.selector != anyOf || m.sliced }
 
-// Value returns the condition on each value. It alone decides, unless Waits is true.
+// Value returns the condition on each value. It alone decides, unless NeedsAllValues is true.
 func (m *Multi) Value() Condition { return m.value }
 
-// Absent reports whether the condition may hold for an empty list.
-func (m *Multi) Absent() bool {
+// MatchesEmpty reports whether the condition may hold for an empty list.
+func (m *Multi) MatchesEmpty() bool {
 	return m.selector == allOrAbsent || m.selector == anyOrAbsent || m.selector == atIndexOrAbsent ||
 		m.selector >= matchCount && m.count.Match(0)
 }
@@ -129,7 +129,7 @@ const valuesMax = 1 << 16
 
 // Match evaluates the values that get returns for 0, 1, … until it returns false.
 func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
-	if !m.Waits() {
+	if !m.NeedsAllValues() {
 		for i := range valuesMax {
 			n, ok := get(i)
 			if !ok {
@@ -186,21 +186,21 @@ func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
 		n, _ := get(at)
 		return m.value.Match(n)
 	}
-	met := 0
+	matched := 0
 	for i := from; i < to; i++ {
 		if n, ok := get(i); ok && m.value.Match(n) {
-			met++
+			matched++
 		}
 	}
 	switch m.selector {
 	case allOf:
-		return to > from && met == to-from
+		return to > from && matched == to-from
 	case allOrAbsent:
-		return met == to-from
+		return matched == to-from
 	case anyOrAbsent:
-		return met > 0 || to == from
+		return matched > 0 || to == from
 	case matchCount:
-		return m.count.Match(uint64(met))
+		return m.count.Match(uint64(matched))
 	}
-	return met > 0
+	return matched > 0
 }

@@ -21,7 +21,7 @@ func TestMulti(t *testing.T) {
 		if got != want {
 			t.Errorf("%s of %v: %v", text, values, got)
 		}
-		if want && len(values) == 0 && !m.Absent() {
+		if want && len(values) == 0 && !m.MatchesEmpty() {
 			t.Errorf("%s may hold of nothing, but does not say so", text)
 		}
 	}

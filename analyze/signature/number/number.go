@@ -201,8 +201,8 @@ func (c Condition) Inclusive() Condition {
 	return c
 }
 
-// Unlike reports whether the condition is an inequality (!=).
-func (c Condition) Unlike() bool { return c.mode == notEqual }
+// IsNotEqual reports whether the condition is an inequality (!=).
+func (c Condition) IsNotEqual() bool { return c.mode == notEqual }
 
 // Number returns the operand of the comparison.
 func (c Condition) Number() uint64 { return c.lo }
@@ -218,5 +218,5 @@ func (c Condition) Max() (n uint64, ok bool) {
 	return 0, false
 }
 
-// Rising reports whether a number that meets the condition still does when it grows.
-func (c Condition) Rising() bool { return c.mode == greater || c.mode == greaterEqual }
+// IsLowerBound reports whether a number that meets the condition still does when it grows.
+func (c Condition) IsLowerBound() bool { return c.mode == greater || c.mode == greaterEqual }
