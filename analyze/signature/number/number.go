@@ -38,7 +38,7 @@ type Condition struct {
 // Equal returns the condition that a number equals n.
 func Equal(n uint64) Condition { return Condition{lo: n} }
 
-// prefixes are tried in order: the longer ones first. Never written.
+// prefixes are tried in order, the longer ones first. The list is read-only.
 var prefixes = []struct {
 	text string
 	mode mode
@@ -139,7 +139,7 @@ func ParseBits(text string, names map[string]uint64) (c Condition, ok bool) {
 	return c, true
 }
 
-// units are the suffixes a number may have. Never written.
+// units are the suffixes that a number may have. The list is read-only.
 var units = []struct {
 	text string
 	size uint64
