@@ -46,7 +46,7 @@ func memoKindOf(step Step) memoKind {
 		case !t.Relative:
 			return memoAnyStart
 		// The expression's match depends only on the text from its own start on, so it has none in any suffix either.
-		case t.Expr.Floats():
+		case t.Expr.IsPrefixIndependent():
 			return memoLaterStarts
 		}
 	}

@@ -127,9 +127,9 @@ func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 // kindOf classifies a byte for the assertions that the program has.
 func (a *automaton) kindOf(c byte) uint8 {
 	switch {
-	case a.prog.lines && c == '\n':
+	case a.prog.hasLineAssertions && c == '\n':
 		return beforeLF
-	case a.prog.words && isWord(c):
+	case a.prog.hasWordAssertions && isWord(c):
 		return beforeWord
 	}
 	return beforeOther
@@ -141,15 +141,15 @@ func isWord(c byte) bool {
 
 // step computes the transition of a state on a class, of which c is a member. It returns the new cell, or cellUnknown
 // if the automaton has been abandoned.
-func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
-	number := int(at) / a.stride
+func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
+	number := int(current) / a.stride
 	end := class == a.prog.classCount
 	if a.epsilonClosure(a.sets[number], a.before[number], end, c) {
-		a.table[int(at)+class] = cellMatch
+		a.table[int(current)+class] = cellMatch
 		return cellMatch
 	}
 	if end {
-		a.table[int(at)+class] = cellDead
+		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
 	var next []uint16
@@ -163,13 +163,13 @@ func (a *automaton) step(s *Scratch, at int32, class int, c byte) int32 {
 		next = append(next, a.prog.start)
 	}
 	if len(next) == 0 {
-		a.table[int(at)+class] = cellDead
+		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
 	resetsBefore := a.resets
 	to := a.state(s, next, a.kindOf(c))
 	if to >= 0 && a.resets == resetsBefore { // the tables were not reset in between
-		a.table[int(at)+class] = to
+		a.table[int(current)+class] = to
 	}
 	return to
 }

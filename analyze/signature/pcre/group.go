@@ -264,7 +264,7 @@ func lineBreak() *node {
 	pair := &node{kind: kindConcat, subs: []*node{{kind: kindSet, set: &cr}, {kind: kindSet, set: &lf}}}
 	return &node{
 		kind: kindAtomic,
-		subs: []*node{{kind: kindAlternate, subs: []*node{pair, {kind: kindSet, set: vertical()}}}},
+		subs: []*node{{kind: kindAlternate, subs: []*node{pair, {kind: kindSet, set: verticalSpaces()}}}},
 	}
 }
 

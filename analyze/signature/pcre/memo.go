@@ -136,10 +136,10 @@ func (s *search) canFollow(sp *span, at int32) bool {
 func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
 	state := &s.runs[cmd.n]
-	known := !cmd.contextual && state.failFrom <= state.failTo
+	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, at := 0, high
 	for ; at >= low; at-- {
-		if known && at >= state.failFrom && at <= state.failTo {
+		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
 			at = state.failFrom
 			continue
 		}
@@ -163,10 +163,10 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
 	state := &s.runs[cmd.n]
-	known := !cmd.contextual && state.failFrom <= state.failTo
+	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, at := 0, low
 	for ; ; at++ {
-		if known && at >= state.failFrom && at <= state.failTo {
+		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
 			at = min(state.failTo, high)
 		} else if s.canFollow(sp, at) {
 			ok = true

@@ -162,7 +162,7 @@ func spaces() *byteSet {
 	return &s
 }
 
-func horizontal() *byteSet {
+func horizontalSpaces() *byteSet {
 	var s byteSet
 	s.add('\t')
 	s.add(' ')
@@ -170,7 +170,7 @@ func horizontal() *byteSet {
 	return &s
 }
 
-func vertical() *byteSet {
+func verticalSpaces() *byteSet {
 	var s byteSet
 	s.addRange('\n', '\r')
 	s.add(0x85)
@@ -188,9 +188,9 @@ func classLetter(c byte) (*byteSet, bool) {
 	case 's':
 		s = spaces()
 	case 'h':
-		s = horizontal()
+		s = horizontalSpaces()
 	case 'v':
-		s = vertical()
+		s = verticalSpaces()
 	default:
 		return nil, false
 	}

@@ -27,12 +27,12 @@ const (
 // program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
 // expression does and, if exact is set, no others.
 type program struct {
-	code     []instruction
-	start    uint16
-	exact    bool
-	anchored bool // a match begins where the search does
-	words    bool // has \b or \B
-	lines    bool // has ^ or $ of lines
+	code              []instruction
+	start             uint16
+	exact             bool
+	anchored          bool // a match begins where the search does
+	hasWordAssertions bool // has \b or \B
+	hasLineAssertions bool // has ^ or $ of lines
 	// classes maps each byte to its class; see classify.
 	classes    [256]uint8
 	classCount int // number of byte classes; the end of the subject has the class classCount
@@ -103,7 +103,7 @@ func (p *program) build(n *node, next uint16) uint16 {
 		// Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
 		if next != 0 {
 			p.exact = false
-			p.lines = true
+			p.hasLineAssertions = true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
 		}
 		var lf byteSet
@@ -115,10 +115,10 @@ func (p *program) build(n *node, next uint16) uint16 {
 		yes := p.build(n.subs[0], next)
 		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})
 	case kindWord, kindNotWord:
-		p.words = true
+		p.hasWordAssertions = true
 		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
 	case kindBeginLine, kindEndLine:
-		p.lines = true
+		p.hasLineAssertions = true
 		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
 	case kindBegin, kindEnd:
 		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
@@ -163,10 +163,10 @@ func (p *program) classify() {
 			sets = append(sets, p.code[i].set)
 		}
 	}
-	if p.words {
+	if p.hasWordAssertions {
 		sets = append(sets, wordBytes())
 	}
-	if p.lines {
+	if p.hasLineAssertions {
 		var lf byteSet
 		lf.add('\n')
 		sets = append(sets, &lf)

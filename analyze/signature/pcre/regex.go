@@ -2,11 +2,11 @@ package pcre
 
 // Regex is a compiled expression.
 type Regex struct {
-	code     *code
-	floats   bool // see Floats
-	anchored bool // can only match at the start of the subject
-	text     string
-	opt      Options
+	code              *code
+	prefixIndependent bool // see IsPrefixIndependent
+	anchored          bool // can only match at the start of the subject
+	text              string
+	opt               Options
 }
 
 // Scratch holds one goroutine's working memory.
@@ -46,11 +46,11 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 		return nil, err
 	}
 	return &Regex{
-		code:     c,
-		floats:   !opt.Anchored && !dependsOnPrefix(root),
-		anchored: startsAnchored(root),
-		text:     pattern,
-		opt:      opt,
+		code:              c,
+		prefixIndependent: !opt.Anchored && !dependsOnPrefix(root),
+		anchored:          startsAnchored(root),
+		text:              pattern,
+		opt:               opt,
 	}, nil
 }
 
@@ -90,9 +90,9 @@ func dependsOnPrefix(n *node) bool {
 	return false
 }
 
-// Floats reports whether a match depends only on the text from its start on. If so, a subject without a match has none
+// IsPrefixIndependent reports whether a match depends only on the text from its start on. If so, a subject without a match has none
 // in any of its suffixes.
-func (r *Regex) Floats() bool { return r.floats }
+func (r *Regex) IsPrefixIndependent() bool { return r.prefixIndependent }
 
 // Match reports whether there is a match in subject. It is cheaper than Find.
 func (r *Regex) Match(s *Scratch, subject []byte) bool {
