@@ -127,6 +127,7 @@ func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 // kindOf classifies a byte for the assertions that the program has.
 func (a *automaton) kindOf(c byte) uint8 {
 	switch {
+	// lines is set if the program has multi-line ^ or $, and words if it has \b or \B.
 	case a.prog.hasLineAssertions && c == '\n':
 		return beforeLF
 	case a.prog.hasWordAssertions && isWord(c):
@@ -225,6 +226,7 @@ func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	case kindEndLine:
 		return end || c == '\n'
 	}
+	// Only \b and \B remain.
 	boundary := (before == beforeWord) != (!end && isWord(c))
 	return boundary == (assert == kindWord)
 }

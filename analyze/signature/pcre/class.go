@@ -14,6 +14,7 @@ func (p *parser) class() (*node, error) {
 		if !p.more() {
 			return nil, p.fail("missing ]")
 		}
+		// A ] in the first position is a literal.
 		if p.text[p.at] == ']' && !first {
 			p.at++
 			break

@@ -10,7 +10,8 @@ const (
 	behindMax = 255
 )
 
-// compiler translates a syntax tree into code, from the end to the beginning, passing each part its successor.
+// compiler translates a syntax tree into code for the backtracking search, from the end to the beginning, passing each
+// part its successor. In a command, do is the operation, x and y are the successors, and n, low and high are operands.
 type compiler struct {
 	code
 	groups map[int]int32 // first register of each referenced group; other groups do not capture
@@ -42,6 +43,8 @@ func (c *compiler) group(index int) int32 {
 	if !ok {
 		at = int32(c.registers)
 		c.groups[index] = at
+		// A group has three registers: the start and the end of its last capture, and the start of the capture in
+		// progress.
 		c.registers += 3
 	}
 	return at
@@ -52,6 +55,7 @@ func (c *compiler) allocReferencedGroups(n *node) {
 	if n.kind == kindBackref || n.kind == kindConditional && n.index > 0 {
 		if _, ok := c.groups[n.index]; !ok {
 			at := c.group(n.index)
+			// context lists the registers on which the outcome of a command may depend.
 			c.context = append(c.context, at, at+1, at+2)
 		}
 	}
@@ -119,6 +123,7 @@ func (c *compiler) build(n *node, next int32) int32 {
 	case kindBackref:
 		cmd := command{do: doBackref, n: c.group(n.index)}
 		if n.fold {
+			// For a back reference, low = 1 means that case is ignored.
 			cmd.low = 1
 		}
 		return c.addLinear(cmd, next)

@@ -135,6 +135,7 @@ func (p *parser) groupNumber(name string) (int, error) {
 	return n, nil
 }
 
+// until consumes and returns the non-empty text before the byte stop, and skips that byte.
 func (p *parser) until(stop byte) (string, error) {
 	end := strings.IndexByte(p.text[p.at:], stop)
 	if end <= 0 {

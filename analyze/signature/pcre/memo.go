@@ -35,6 +35,8 @@ func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
 // scan finds the first byte from at on that is not in the set, up to limit.
 func (s *search) scan(sp *span, at, limit int32) int32 {
 	begun := at
+	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
+	// several.
 	switch sp.stop {
 	case stopNever:
 		return limit
@@ -85,6 +87,8 @@ func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	cmd := &s.list[f.pc]
 	sp := &s.spans[cmd.n]
+	// The outcome of a contextual command depends on more than the position, such as on captured groups, so the span
+	// cannot record its failures.
 	if !cmd.contextual && s.canMemoize(f.at) {
 		s.runs[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
 	}
@@ -215,6 +219,7 @@ func (f *failureTable) begin() {
 }
 
 func (f *failureTable) has(key uint64) bool {
+	// The top 16 bits of a key select its slot.
 	return f.table != nil && f.table[key>>48] == key^f.salt
 }
 

@@ -194,6 +194,7 @@ func classLetter(c byte) (*byteSet, bool) {
 	default:
 		return nil, false
 	}
+	// An upper-case letter negates the class.
 	if c < 'a' {
 		s.negate()
 	}

@@ -90,8 +90,8 @@ func dependsOnPrefix(n *node) bool {
 	return false
 }
 
-// IsPrefixIndependent reports whether a match depends only on the text from its start on. If so, a subject without a match has none
-// in any of its suffixes.
+// IsPrefixIndependent reports whether a match depends only on the text from its start on. If so, a subject without a
+// match has none in any of its suffixes.
 func (r *Regex) IsPrefixIndependent() bool { return r.prefixIndependent }
 
 // Match reports whether there is a match in subject. It is cheaper than Find.

@@ -2,10 +2,13 @@ package pcre
 
 import "slices"
 
-// The search tries the alternatives of a code in order and backtracks on failure, as PCRE does, so it finds the same
-// match. It avoids PCRE's worst cases by memoization: a command that failed at a position fails there again, however it
-// is reached. Each span caches a range of such positions, and joins share a table that is used once a search has become
-// long (memo.go). A budget of steps bounds the remaining cases.
+// The search tries the alternatives of a compiled expression in order and backtracks on failure, as PCRE does, so it
+// finds the same match. It avoids PCRE's worst cases by memoization: a command that failed at a position fails there
+// again, however it is reached. Each span (a repeat of one byte set) caches a range of such positions. Joins (commands
+// that are reached in several ways) share a table that is used once a search has become long (memo.go). A budget of
+// steps bounds the remaining cases.
+//
+// In a command, do is the operation, x and y are the successors, and n, low and high are operands.
 
 // frame is an entry of the backtracking stack.
 type frame struct {
@@ -62,6 +65,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
 	for at := from; at <= len(data)-c.minLen; at++ {
+		// Skip the bytes with which no match can begin.
 		if c.first != nil {
 			skipped := at
 			for at < len(data) && !c.first.has(data[at]) {
@@ -74,6 +78,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 		}
 		if end, ok := s.run(c.start, int32(at)); ok {
 			start = at
+			// \K moves the reported start of the match.
 			if kept := s.registers[keepAt]; kept != noPos {
 				start = int(kept)
 			}
@@ -135,6 +140,8 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 				at = to
 			}
 		case doFork:
+			// set and other, if not nil, hold the bytes with which the branches x and y can begin. If both are
+			// possible, x is tried first.
 			if cmd.set == nil || int(at) < len(data) && cmd.set.has(data[at]) {
 				next = cmd.x
 			}
@@ -287,6 +294,7 @@ func (s *search) backref(cmd *command, at int32) (to int32, next int32) {
 	s.steps -= int(end-from) / bytesPerStep
 	for i, c := range s.data[from:end] {
 		d := s.data[int(at)+i]
+		// A non-zero cmd.low means that case is ignored.
 		if c != d && (cmd.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
 			return at, noPos
 		}
