@@ -263,6 +263,7 @@ func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best fl
 		if others == 0 && p.hasWildcard(key) {
 			cost += wildcardCost
 		}
+		// costs is a ring buffer of the last stride windows.
 		costs[(j+1)&(p.stride-1)] = cost
 		first := j - p.stride + 1
 		if first < -1 {

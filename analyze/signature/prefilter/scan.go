@@ -138,10 +138,12 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 		return
 	}
 	first := &p.windows[start-1]
+	// Skip a window whose patterns have all been found in the current round.
 	memo := &h.exhausted[start%uint32(len(h.exhausted))]
 	if memo.first == first && memo.round == h.round {
 		return
 	}
+	// Tried counts the comparisons made.
 	allFound, triedBefore := true, h.Tried
 	for i := start - 1; ; i++ {
 		w := &p.windows[i]

@@ -52,6 +52,7 @@ const zeroRunFrequency = 1e-3
 
 // frequency estimates the fraction of positions that are admitted.
 func (n *nibbles) frequency() float64 {
+	// admitsZeros stays 1 only if every position admits the zero byte, which is bit 0 of both nibble sets.
 	fraction, admitsZeros := 1.0, uint16(1)
 	for _, b := range n {
 		admitsZeros &= b.low & b.high
