@@ -94,7 +94,7 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	for i := range s.rate {
 		r := &s.rate[i]
 		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, flowID)
-		if w.shared.rates.Over(&r.spec, r.timeout, key, now) {
+		if w.shared.rates.Exceeded(&r.spec, r.timeout, key, now) {
 			action = r.action
 		}
 	}

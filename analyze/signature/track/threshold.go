@@ -188,9 +188,9 @@ func (r *Rate) Lost() uint64 {
 	return r.counts.lost
 }
 
-// Over counts one match and reports whether the rate has been exceeded, now or less than timeout ago. A timeout of 0
+// Exceeded counts one match and reports whether the rate has been exceeded, now or less than timeout ago. A timeout of 0
 // means a year.
-func (r *Rate) Over(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
+func (r *Rate) Exceeded(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c, ok := r.counts.get(key)

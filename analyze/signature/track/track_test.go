@@ -83,7 +83,7 @@ func TestRate(t *testing.T) {
 		if i == 4 {
 			now = base.Add(time.Minute)
 		}
-		if got := r.Over(spec, 20*time.Second, Key{SID: 1}, now); got != want {
+		if got := r.Exceeded(spec, 20*time.Second, Key{SID: 1}, now); got != want {
 			t.Errorf("match %d: %v, want %v", i, got, want)
 		}
 	}
