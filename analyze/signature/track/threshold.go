@@ -9,7 +9,9 @@ import (
 // Kind is the type of a threshold.
 type Kind uint8
 
-// Threshold types; Filter is detection_filter.
+// These are the threshold types. Within a window, Limit alerts on the first Count matches, Threshold on every Count-th
+// match, and Both only on match number Count. Filter is detection_filter, which alerts on all matches after the first
+// Count. Backoff alerts at growing intervals.
 const (
 	Limit Kind = iota
 	Threshold
@@ -43,8 +45,9 @@ type Spec struct {
 type Key struct {
 	GID, SID uint32
 	Index    uint8 // a rule may have several thresholds
-	A, B     netip.Addr
-	Flow     uint64
+	// A and B are the addresses by which matches are counted. B is set only for ByBoth.
+	A, B netip.Addr
+	Flow uint64
 }
 
 // MakeKey fills a key for a match.
@@ -188,8 +191,8 @@ func (r *Rate) Lost() uint64 {
 	return r.counts.lost
 }
 
-// Exceeded counts one match and reports whether the rate has been exceeded, now or less than timeout ago. A timeout of 0
-// means a year.
+// Exceeded counts one match and reports whether the rate has been exceeded, now or less than timeout ago. A timeout of
+// 0 means a year.
 func (r *Rate) Exceeded(spec *Spec, timeout time.Duration, key Key, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
