@@ -66,23 +66,23 @@ type Reason struct {
 	Words     []string `json:"words,omitempty" doc:"those of the trait that were found"`
 }
 
-// Gravest returns the reason with the highest weight, or the zero Reason if there is none.
-func (r *Report) Gravest() (gravest Reason) {
+// MainReason returns the reason with the highest weight, or the zero Reason if there is none.
+func (r *Report) MainReason() (heaviest Reason) {
 	for _, p := range r.Parts {
-		if len(p.Reasons) > 0 && p.Reasons[0].Weight > gravest.Weight {
-			gravest = p.Reasons[0]
+		if len(p.Reasons) > 0 && p.Reasons[0].Weight > heaviest.Weight {
+			heaviest = p.Reasons[0]
 		}
 	}
-	return gravest
+	return heaviest
 }
 
 // subtree is a part with everything nested in it.
 type subtree struct {
-	parts  []Part
-	traits []string // traits on its heaviest path
-	score  int
-	family string
-	unread int
+	parts       []Part
+	traits      []string // traits on its heaviest path
+	score       int
+	family      string
+	unreadParts int
 }
 
 // Analyze splits a file into parts and scores it.
@@ -105,7 +105,7 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 		r.Verdict = Malicious
 	case r.Score >= minSuspiciousScore:
 		r.Verdict = Suspicious
-	case root.unread > 0:
+	case root.unreadParts > 0:
 		r.Verdict = Unknown
 	}
 	return r
@@ -133,7 +133,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
 	}
-	slices.SortStableFunc(inner, func(a, tree subtree) int { return cmp.Or(tree.score-a.score, tree.unread-a.unread) })
+	slices.SortStableFunc(inner, func(a, tree subtree) int { return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts) })
 	if len(inner) > 0 {
 		tree.traits = inner[0].traits
 		tree.score = inner[0].score
@@ -157,12 +157,12 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 	}
 	part.Unread = p.Unread
 	if p.Unread != "" {
-		tree.unread++
+		tree.unreadParts++
 	}
 	tree.parts = []Part{part}
 	for _, child := range inner {
 		tree.parts = append(tree.parts, child.parts[:min(len(child.parts), maxListedParts-len(tree.parts))]...)
-		tree.unread += child.unread
+		tree.unreadParts += child.unreadParts
 	}
 	return tree
 }

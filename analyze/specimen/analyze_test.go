@@ -15,7 +15,7 @@ import (
 
 func learn(t testing.TB, documents ...string) *Knowledge {
 	t.Helper()
-	k, err := Learn(documents...)
+	k, err := CompileTraits(documents...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestVerdicts(t *testing.T) {
 	k := learn(t)
 	for i, s := range samples() {
 		if r := k.Analyze(s.name,
-			[]byte(s.data)); r.Verdict != s.verdict || s.trait != "" && r.Gravest().Trait != s.trait {
+			[]byte(s.data)); r.Verdict != s.verdict || s.trait != "" && r.MainReason().Trait != s.trait {
 			t.Errorf("sample %d, %s: want %s for %s, got %+v", i, s.name, s.verdict, s.trait, r)
 		}
 	}
@@ -51,7 +51,7 @@ func TestAProgramIsFoundInRealWrappings(t *testing.T) {
 		}
 	}
 	for _, packer := range strings.Fields("aspack fsg mew pespin petite upack upx wwpack yc") {
-		if r := judge("-" + packer + ".exe"); r.Gravest().Trait != "packed" {
+		if r := judge("-" + packer + ".exe"); r.MainReason().Trait != "packed" {
 			t.Errorf("%s: %+v", packer, r)
 		}
 	}
@@ -81,7 +81,7 @@ func TestBadKnowledgeIsRefused(t *testing.T) {
 		"traits: [{id: a, weight: 90, en: a, zh: a, facts: [evil]}]":  "want some of",
 		"families: {a: [T1]}": "not a TLSH",
 	} {
-		if _, err := Learn(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := CompileTraits(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
@@ -97,7 +97,7 @@ func TestArchivesThatUnpackToTerabytes(t *testing.T) {
 		vast = through(gzip.NewWriter, strings.Repeat(vast, 128))
 	}
 	for _, data := range []string{deep, vast} {
-		if r := k.Analyze("a", []byte(data)); r.Gravest().Trait != "bomb" {
+		if r := k.Analyze("a", []byte(data)); r.MainReason().Trait != "bomb" {
 			t.Errorf("%+v", r)
 		}
 	}
@@ -138,7 +138,7 @@ func FuzzJudge(f *testing.F) {
 func FuzzLearn(f *testing.F) {
 	f.Add("traits: [{id: a, weight: 9, en: a, zh: a, within: 3, words: [[ab], [cd]]}]")
 	f.Fuzz(func(_ *testing.T, text string) {
-		if k, err := Learn(text); err == nil {
+		if k, err := CompileTraits(text); err == nil {
 			k.Analyze("a", []byte(text))
 		}
 	})
@@ -156,7 +156,7 @@ func BenchmarkHarmless(b *testing.B) {
 		if data, err := os.ReadFile(name); err == nil {
 			r := k.Analyze(name, data)
 			if verdicts[r.Verdict]++; r.Score >= minSuspiciousScore {
-				fmt.Println(r.Verdict, name, r.Gravest().Trait, r.Gravest().Words)
+				fmt.Println(r.Verdict, name, r.MainReason().Trait, r.MainReason().Words)
 			}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // TLSH distances up to which two files are nearly identical, and up to which they are still related.
 const (
 	nearIdenticalDistance = 30
-	Akin                  = 60
+	MaxSimilarDistance    = 60
 )
 
 // Files outside these sizes get no fuzzy hash: small ones carry too little information, and large programs are mostly
@@ -44,7 +44,7 @@ func parseFuzzy(text string) *tlsh.Tlsh {
 	return tlsh.New(bits.RotateLeft8(b[0], 4), bits.RotateLeft8(b[1], 4), b[2]>>4, b[2]&15, b[2], [32]byte(b[3:]))
 }
 
-// Distance returns the TLSH distance between two fuzzy hashes. It is 0 for equal files, and more than Akin for
+// Distance returns the TLSH distance between two fuzzy hashes. It is 0 for equal files, and more than MaxSimilarDistance for
 // unrelated files or if a hash is missing.
 func Distance(a, b string) int {
 	x, y := parseFuzzy(a), parseFuzzy(b)
@@ -56,7 +56,7 @@ func Distance(a, b string) int {
 
 // nearestFamily returns the family of the nearest known member, if that is near enough.
 func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
-	h, nearest := parseFuzzy(hash), Akin+1
+	h, nearest := parseFuzzy(hash), MaxSimilarDistance+1
 	if h == nil {
 		return "", r
 	}

@@ -46,8 +46,8 @@ type Trait struct {
 	normalizedWords [][][]byte
 }
 
-// Learn loads the built-in knowledge and then the documents. A later trait replaces an earlier one with the same ID.
-func Learn(documents ...string) (*Knowledge, error) {
+// CompileTraits loads the built-in knowledge and then the documents. A later trait replaces an earlier one with the same ID.
+func CompileTraits(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
 	for _, text := range append([]string{builtinTraits}, documents...) {
 		if len(text) > documentMax {

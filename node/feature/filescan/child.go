@@ -45,7 +45,7 @@ func Serve(in io.Reader, out io.Writer) error {
 		d.Decode(&request)); err != nil {
 		return err
 	}
-	analyzer, err := specimen.Learn(request.Documents...)
+	analyzer, err := specimen.CompileTraits(request.Documents...)
 	if err != nil {
 		return err
 	}

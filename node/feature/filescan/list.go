@@ -80,7 +80,7 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 		Verdict:   r.Verdict,
 		Score:     r.Score,
 		Family:    r.Family,
-		Why:       r.Gravest(),
+		Why:       r.MainReason(),
 		Size:      r.Parts[0].Size,
 		TimesSeen: f.TimesSeen,
 		Last:      f.Sightings[0],
@@ -145,7 +145,7 @@ func (svc *Service) File(digest string) (File, error) {
 	}
 	f, _, err := svc.files.Get(svc.site, found[0].SHA256)
 	similar := svc.filterSummaries(func(s *Summary) bool {
-		return s.SHA256 != f.SHA256 && specimen.Distance(s.tlsh, found[0].tlsh) <= specimen.Akin
+		return s.SHA256 != f.SHA256 && specimen.Distance(s.tlsh, found[0].tlsh) <= specimen.MaxSimilarDistance
 	})
 	f.Similar = similar[:min(len(similar), 20)]
 	return f, err

@@ -108,7 +108,7 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Compare(a.Key.String(), b.Key.String())
 	}) {
-		if combined, err := specimen.Learn(append(texts, string(d.Body))...); err != nil {
+		if combined, err := specimen.CompileTraits(append(texts, string(d.Body))...); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
 			texts, size = append(texts, string(d.Body)), combined.Size()
@@ -232,7 +232,7 @@ func (s *Sample) sighting(at time.Time, name string) Sighting {
 }
 
 func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
-	mainReason := r.Gravest()
+	mainReason := r.MainReason()
 	en := "Suspicious file: "
 	zh := "可疑文件："
 	severity := 3

@@ -92,7 +92,7 @@ func newFileAnalyzer(
 		if err != nil {
 			return nil, err
 		}
-		if _, err := specimen.Learn(string(text)); err != nil {
+		if _, err := specimen.CompileTraits(string(text)); err != nil {
 			return nil, fmt.Errorf("%s: %w", traitsFile, err)
 		}
 	}
