@@ -130,9 +130,11 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 	part := Describe(p.Name, p.Data)
 	// Describe is used here only to sanitize the type's text.
 	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
+	// Harmless lists the files that a person has cleared.
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
 	}
+	// Sort the children by score and then by the number of parts that could not be read, highest first.
 	slices.SortStableFunc(inner, func(a, tree subtree) int { return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts) })
 	if len(inner) > 0 {
 		tree.traits = inner[0].traits

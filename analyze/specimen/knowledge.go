@@ -46,7 +46,8 @@ type Trait struct {
 	normalizedWords [][][]byte
 }
 
-// CompileTraits loads the built-in knowledge and then the documents. A later trait replaces an earlier one with the same ID.
+// CompileTraits loads the built-in knowledge and then the documents. A later trait replaces an earlier one with the
+// same ID.
 func CompileTraits(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
 	for _, text := range append([]string{builtinTraits}, documents...) {
