@@ -23,9 +23,9 @@ import (
 )
 
 func unreadReason(err error) string {
-	var seven *sevenzip.ReadError
+	var sevenZipErr *sevenzip.ReadError
 	switch {
-	case errors.As(err, &seven) && seven.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
+	case errors.As(err, &sevenZipErr) && sevenZipErr.Encrypted, errors.Is(err, rardecode.ErrArchiveEncrypted),
 		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
 		return Encrypted
 	case errors.Is(err, zip.ErrAlgorithm):

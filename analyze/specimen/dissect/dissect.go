@@ -52,7 +52,7 @@ type Part struct {
 type job struct {
 	fileSize             int // in bytes
 	bytesLeft, partsLeft int
-	visit                func(*Part)
+	onPart               func(*Part)
 }
 
 // format holds a kind of part, the prefixes of the type descriptions that identify it, and its reader.
@@ -112,7 +112,7 @@ func (p *Part) open() {
 	}()
 	p.readAsScript()
 	p.checkName()
-	p.job.visit(p)
+	p.job.onPart(p)
 }
 
 // readAsScript reads a container again as text if its name or its first bytes are those of a script, because an
@@ -220,17 +220,17 @@ func (p *Part) unpack(r io.Reader) []byte {
 }
 
 // addChild reads a part that was found inside this one.
-func (p *Part) addChild(inner Part) {
-	if len(inner.Data) == 0 || !p.canAddPart() {
+func (p *Part) addChild(child Part) {
+	if len(child.Data) == 0 || !p.canAddPart() {
 		return
 	}
 	p.job.partsLeft--
-	inner.Depth = p.Depth + 1
-	inner.job = p.job
-	inner.open()
+	child.Depth = p.Depth + 1
+	child.job = p.job
+	child.open()
 	p.addFactIf("carries-program",
-		inner.Kind == "pe" || inner.Kind == "elf" || slices.Contains(inner.Facts, "runnable") ||
-			slices.Contains(inner.Facts, "carries-program") && inner.Kind == "archive")
+		child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable") ||
+			slices.Contains(child.Facts, "carries-program") && child.Kind == "archive")
 }
 
 var errDamaged = errors.New("damaged")
