@@ -22,6 +22,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
+// unreadReason maps an error to the value for Part.Unread, the reason why a part was not read completely.
 func unreadReason(err error) string {
 	var sevenZipErr *sevenzip.ReadError
 	switch {
@@ -39,6 +40,7 @@ func (p *Part) readMember(name string, r io.Reader) {
 	if !utf8.ValidString(name) { // Chinese Windows uses GB 18030
 		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 	}
+	// The member would be extracted outside the target directory.
 	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
 	data := p.unpack(r)
 	if p.Kind != "document" || !p.readOfficeXML(name, data) {
@@ -161,6 +163,8 @@ func readCompressed(p *Part) error {
 // files lose the mark that they came from outside.
 func readISO(p *Part) error {
 	const sector, rootRecord, nameAt = 2048, 16*2048 + 156, 33
+	// extent returns the data of a directory record, whose first sector is at offset 2 and whose length is at offset
+	// 10.
 	extent := func(record []byte) []byte {
 		return clampedSlice(p.Data, uint64(binary.LittleEndian.Uint32(record[2:]))*sector,
 			uint64(binary.LittleEndian.Uint32(record[10:])))

@@ -37,12 +37,14 @@ const (
 
 // Part is a file, or an item nested in one.
 type Part struct {
-	Name   string
-	Kind   string // one of Kinds
-	Type   string // as file(1) describes it
-	Data   []byte
-	Text   []byte // the text in which to search for words
-	Facts  []string
+	Name string
+	Kind string // one of Kinds
+	Type string // as file(1) describes it
+	Data []byte
+	Text []byte // the text in which to search for words
+	// Facts holds the names of the structural properties that were found; see the function Facts.
+	Facts []string
+	// Unread is the reason why the part was not read completely, or "".
 	Unread string
 	Depth  int
 
@@ -157,6 +159,7 @@ func (p *Part) identify() (read func(*Part) error) {
 		p.Kind = "text"
 		read = readText
 	default:
+		// carve opens any program or archive that is embedded in the data.
 		p.Kind, read = "data", func(p *Part) error { p.Text = p.Data; p.carve(p.Data); return nil }
 	}
 	return read
@@ -246,6 +249,8 @@ func hasExtension(name, extensions string) bool {
 	return slices.Contains(strings.Fields(extensions), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
 }
 
+// checkName adds the facts that follow from the part's name. A name is false if it has a right-to-left override
+// (U+202E), or gives a program the extension of a document.
 func (p *Part) checkName() {
 	runs := hasExtension(p.Name, runnableExtensions)
 	p.addFactIf("runnable", runs)

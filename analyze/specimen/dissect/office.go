@@ -17,6 +17,7 @@ import (
 func readOLE(p *Part) error {
 	f, err := oleparse.NewOLEFile(p.Data)
 	if err != nil {
+		// The file cannot be parsed, so search its bytes for an embedded program or archive.
 		p.carve(p.Data)
 		return err
 	}
@@ -29,6 +30,7 @@ func readOLE(p *Part) error {
 	var macros []byte
 	for _, d := range f.Directory {
 		const stream = 2
+		// Mse is the type of the directory entry. Only streams hold data.
 		if d.Header.Mse != stream || !p.canAddPart() {
 			continue
 		}
@@ -79,6 +81,7 @@ func (p *Part) readPackage(b []byte) {
 // readWorkbook looks through the records of [MS-XLS] for sheets of Excel 4 macros, and for a password.
 func (p *Part) readWorkbook(b []byte) {
 	const filePass, boundSheet = 0x2f, 0x85
+	// Each record has a two-byte type and a two-byte length, followed by its data.
 	for ; len(b) >= 10; b = clampedSlice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
 		switch binary.LittleEndian.Uint16(b) {
 		case filePass:
@@ -119,6 +122,8 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 				fields.WriteString(" " + attr["instr"])
 			}
 			if target := attr["Target"]; attr["TargetMode"] == "external" {
+				// These relationships make the document load their target. It is remote if it is a UNC path, or a URL
+				// that is not a local file.
 				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"},
 					path.Base(attr["Type"]))
 				p.addFactIf("remote-object",
@@ -172,6 +177,7 @@ func unhex(text []byte) (out []byte) {
 	lowNibbleNext := false
 	inControlWord := false
 	for _, c := range text {
+		// Setting bit 0x20 converts an ASCII letter to lower case.
 		alphanumeric := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
 		inControlWord = c == '\\' || inControlWord && alphanumeric
 		switch digit := strings.IndexByte("0123456789abcdef", c|0x20); {
@@ -182,6 +188,7 @@ func unhex(text []byte) (out []byte) {
 			if depth < 0 {
 				return out
 			}
+		// Skip everything that is not a hexadecimal digit of the data itself.
 		case inControlWord || depth > 0 || !alphanumeric || digit < 0:
 		case lowNibbleNext:
 			out[len(out)-1] = out[len(out)-1] | byte(digit)

@@ -34,6 +34,7 @@ func readText(p *Part) error {
 		}
 		// an extra final digit does not spoil the data before it
 		data, _ := base64.RawStdEncoding.AppendDecode(nil, run)
+		// A run of only hexadecimal digits is decoded as hexadecimal instead.
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
 			data = unhex(run)
 		}
@@ -68,6 +69,7 @@ func base64Run(b []byte) []byte {
 	lineLen := 0
 	for i, c := range b {
 		switch {
+		// Setting bit 0x20 converts a letter to lower case, and '/' directly precedes '0' in ASCII.
 		case c|0x20 >= 'a' && c|0x20 <= 'z', c >= '/' && c <= '9', c == '+':
 			lineLen++
 		case c == '\r' && lineLen >= 60:
@@ -88,6 +90,7 @@ func stripNULs(b []byte) []byte {
 	return bytes.ReplaceAll(b, []byte{0}, nil)
 }
 
+// isPrintable reports whether b has at least 8 bytes, of which at most 5% are not printable ASCII.
 func isPrintable(b []byte) bool {
 	unprintable := 0
 	for _, c := range b {
