@@ -64,8 +64,8 @@ const (
 	Passed    Status = "passed"    // tested for and not found
 )
 
-// Stands reports whether the finding still needs a fix.
-func (s Status) Stands() bool { return s == Open || s == Potential }
+// NeedsFix reports whether the finding still needs a fix.
+func (s Status) NeedsFix() bool { return s == Open || s == Potential }
 
 // Host is a scan target: a machine, or an image or a repository identified by its name.
 type Host struct {

@@ -41,21 +41,21 @@ type socket struct {
 //   - A finding without a port is merged with one that has a port, if the issue is on exactly one port.
 func Merge(findings []Finding) []Vulnerability {
 	addresses := addressesByName(findings)
-	places := map[issueKey]map[socket][]int{}
+	findingsByIssue := map[issueKey]map[socket][]int{}
 	for i, f := range findings {
-		if !f.Status.Stands() {
+		if !f.Status.NeedsFix() {
 			continue
 		}
 		for _, key := range issueKeys(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
-			if places[key] == nil {
-				places[key] = map[socket][]int{}
+			if findingsByIssue[key] == nil {
+				findingsByIssue[key] = map[socket][]int{}
 			}
 			at := socket{f.Port, f.Protocol}
-			places[key][at] = append(places[key][at], i)
+			findingsByIssue[key][at] = append(findingsByIssue[key][at], i)
 		}
 	}
-	merged := make([]Vulnerability, 0, len(places))
-	for key, sockets := range places {
+	merged := make([]Vulnerability, 0, len(findingsByIssue))
+	for key, sockets := range findingsByIssue {
 		// If the issue has one port and also findings without a port, add those to that port's vulnerability.
 		var portless []int
 		if len(sockets) == 2 {

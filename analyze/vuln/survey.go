@@ -43,7 +43,7 @@ const (
 
 // Products lists the products that a finding names by CPE, if it is open or potential.
 func (f *Finding) Products() (list []Product) {
-	if f.Status.Stands() {
+	if f.Status.NeedsFix() {
 		for _, name := range f.CPEs {
 			list = append(list, Product{Host: f.Host, Port: f.Port, Protocol: f.Protocol, CPE: name})
 		}

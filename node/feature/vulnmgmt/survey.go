@@ -117,7 +117,7 @@ func (svc *Service) splitSurvey(
 		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
 		products = append(products, f.Products()...)
 		// Stands reports whether the finding's status means that it is still present.
-		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.Stands() {
+		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
 			out.Information++
 			continue
 		}
@@ -234,7 +234,7 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		return fullScan || repeated[findingKey(&f)]
 	})
 	for _, f := range update.Findings {
-		if f.Status.Stands() && (len(newer) == 0 || !newer[findingKey(&f)]) {
+		if f.Status.NeedsFix() && (len(newer) == 0 || !newer[findingKey(&f)]) {
 			st.Findings = append(st.Findings, f)
 		}
 	}
