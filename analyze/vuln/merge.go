@@ -146,6 +146,7 @@ func missingHeader(name string) *regexp.Regexp {
 		`).*(missing|not (set|present|defined|offered|enabled|implemented))`)
 }
 
+// subject identifies a finding that has no ID: by a well-known topic, or else by its title, page and component.
 func subject(f Finding) string {
 	if f.Check == OpenPort {
 		return OpenPort
