@@ -39,8 +39,8 @@ var productAliases = invert(map[string]string{
 
 func invert(names map[string]string) map[string]product {
 	products := map[string]product{}
-	for proper, others := range names {
-		vendor, name, _ := strings.Cut(proper, ":")
+	for canonical, others := range names {
+		vendor, name, _ := strings.Cut(canonical, ":")
 		for other := range strings.FieldsSeq(others) {
 			// "a" is the CPE part for applications.
 			products[other] = product{"a", vendor, name}
@@ -91,30 +91,30 @@ var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]df
 // Affecting infers findings from a product's version. They are only potential, because distributions backport fixes
 // without changing the version.
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
-	seen := identify(cmp.Or(p.CPE, p.Name))
+	installed := identify(cmp.Or(p.CPE, p.Name))
 	caveat := ""
-	rules := c.rules()[seen.name]
+	rules := c.rules()[installed.name]
 	if len(rules) == 0 {
 		return nil
 	}
 	if parts := packageVersion.FindStringSubmatch(p.Version); parts != nil {
-		seen.version = cmp.Or(seen.version, strings.ToLower(parts[1]))
+		installed.version = cmp.Or(installed.version, strings.ToLower(parts[1]))
 		if parts[2] != "" {
 			caveat = "; its distribution may have mended it"
 		}
 	}
-	if seen.version == "" {
+	if installed.version == "" {
 		return nil
 	}
-	if seen.vendor == "" {
-		seen.vendor = vendorOf(rules)
+	if installed.vendor == "" {
+		installed.vendor = vendorOf(rules)
 	}
 	done := map[string]bool{}
 	for _, r := range rules {
-		if done[r.id] || r.vendor != "" && r.vendor != seen.vendor {
+		if done[r.id] || r.vendor != "" && r.vendor != installed.vendor {
 			continue
 		}
-		reason, ok := r.match(seen)
+		reason, ok := r.match(installed)
 		if !ok {
 			continue
 		}
@@ -131,8 +131,8 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 			Host:        p.Host,
 			Port:        p.Port,
 			Protocol:    p.Protocol,
-			Component:   seen.name,
-			Version:     seen.version,
+			Component:   installed.name,
+			Version:     installed.version,
 			FixedIn:     r.Before,
 			Description: e.Description,
 			Evidence:    reason + caveat,

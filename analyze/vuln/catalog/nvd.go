@@ -135,18 +135,18 @@ func nvdEntry(n *document.Node, losses *document.Losses) (Entry, error) {
 type nvdStream struct {
 	catalog *Catalog
 	losses  document.Losses
-	from    io.Reader
-	in      *json.Decoder
+	source  io.Reader
+	decoder *json.Decoder
 
-	read, sinceRecord  int64
-	records, keptBytes int
-	found              bool
+	bytesRead, sinceRecord int64
+	records, keptBytes     int
+	found                  bool
 }
 
 // Read enforces the size limits on the decoder, which buffers a whole value.
 func (s *nvdStream) Read(p []byte) (int, error) {
 	switch {
-	case s.read > nvdBytesMax:
+	case s.bytesRead > nvdBytesMax:
 		return 0, fmt.Errorf("%w: more than %d GiB; import one year at a time", document.ErrTooLarge, nvdBytesMax>>30)
 	case s.sinceRecord >= nvdRecordMax:
 		return 0, fmt.Errorf("%w: a record of more than %d MiB", document.ErrTooLarge, nvdRecordMax>>20)
@@ -156,19 +156,19 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 	var err error
 	for n < len(p) && err == nil { // fill p, since the decoder rescans pending white space after each short read
 		var more int
-		more, err = s.from.Read(p[n:])
+		more, err = s.source.Read(p[n:])
 		n += more
 	}
-	s.read = s.read + int64(n)
+	s.bytesRead = s.bytesRead + int64(n)
 	s.sinceRecord = s.sinceRecord + int64(n)
 	return n, err
 }
 
 func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
-	s := &nvdStream{catalog: c, from: from}
-	s.in = json.NewDecoder(s)
+	s := &nvdStream{catalog: c, source: from}
+	s.decoder = json.NewDecoder(s)
 	for {
-		token, err := s.in.Token()
+		token, err := s.decoder.Token()
 		switch {
 		case errors.Is(err, io.EOF) && !s.found:
 			return s.losses.List(), errNoEntries
@@ -177,7 +177,7 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 		case err == nil && token != json.Delim('{'):
 			err = errors.New("unexpected data after the feed")
 		case err == nil:
-			err = s.page()
+			err = s.readPage()
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			err = errors.New("the file breaks off: fetch it again")
@@ -188,35 +188,35 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 	}
 }
 
-// page reads the members of an object and its end.
-func (s *nvdStream) page() error {
-	for s.in.More() {
-		key, err := s.in.Token()
+// readPage reads the members of an object and its end.
+func (s *nvdStream) readPage() error {
+	for s.decoder.More() {
+		key, err := s.decoder.Token()
 		switch {
 		case err != nil:
 		case key == "vulnerabilities" || key == "cve_items":
-			err = s.list()
+			err = s.readRecords()
 		default:
-			err = s.in.Decode(&json.RawMessage{})
+			err = s.decoder.Decode(&json.RawMessage{})
 		}
 		if err != nil {
 			return err
 		}
 	}
-	_, err := s.in.Token()
+	_, err := s.decoder.Token()
 	return err
 }
 
-func (s *nvdStream) list() error {
-	if token, err := s.in.Token(); err != nil || token != json.Delim('[') {
+func (s *nvdStream) readRecords() error {
+	if token, err := s.decoder.Token(); err != nil || token != json.Delim('[') {
 		return cmp.Or(err, errors.New("its vulnerabilities field is not a list"))
 	}
-	for s.in.More() {
+	for s.decoder.More() {
 		var item struct {
 			nvdRecord
 			CVE *nvdRecord
 		}
-		err := s.in.Decode(&item)
+		err := s.decoder.Decode(&item)
 		bad, malformed := errors.AsType[*json.UnmarshalTypeError](err)
 		if err != nil && !malformed {
 			return err
@@ -240,7 +240,7 @@ func (s *nvdStream) list() error {
 			s.found = true
 		}
 	}
-	_, err := s.in.Token()
+	_, err := s.decoder.Token()
 	return err
 }
 
