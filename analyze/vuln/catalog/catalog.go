@@ -55,7 +55,8 @@ type Package struct {
 	Warning    string   `json:"warning,omitempty" doc:"the number of the warning"`
 	Rules      []string `json:"rules,omitempty" doc:"IDs of the rules that see attacks"`
 	Indicators []string `json:"indicators,omitempty"`
-	Flaws      []Entry  `json:"flaws"`
+	// Flaws lists the vulnerabilities.
+	Flaws []Entry `json:"flaws"`
 }
 
 // Catalog holds the merged contents of the files read into it.

@@ -61,6 +61,7 @@ func identify(text string) cpe {
 	return c
 }
 
+// compile indexes the affected version ranges, one rule each, by product name.
 func (c *Catalog) compile() map[string][]rule {
 	rules := map[string][]rule{}
 	for e := range c.entries {

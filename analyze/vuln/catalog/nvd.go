@@ -83,10 +83,12 @@ func (r *nvdRecord) metric() (best nvdMetric) {
 	return best
 }
 
+// entry converts the record to an Entry, and adds the parts that it cannot use to losses.
 func (r *nvdRecord) entry(losses *document.Losses) Entry {
 	m := r.metric().CVSSData
 	e := Entry{ID: strings.ToUpper(r.ID), Exploited: r.CISAExploitAdd != "", Score: m.BaseScore, Vector: m.VectorString}
 	e.Modified, _ = document.ParseTime(r.LastModified)
+	// Prefer the first English description.
 	for _, d := range slices.Backward(r.Descriptions) {
 		if e.Description == "" || cmp.Or(d.Lang, "en") == "en" {
 			e.Description = strings.TrimSpace(d.Value)
