@@ -38,10 +38,10 @@ func acunetixXML(r *reader, top *node) {
 		})
 		r.addHost(site.Host)
 		if run.Bool("Aborted") {
-			r.failed("aborted")
+			r.markFailed("aborted")
 		}
 		if strings.EqualFold(run.Text("Responsive"), "false") {
-			r.failed("the site did not answer")
+			r.markFailed("the site did not answer")
 		}
 		for _, item := range run.All("ReportItems/ReportItem") {
 			f := r.fill(site, item, acunetixItem)

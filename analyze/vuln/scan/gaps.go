@@ -16,7 +16,7 @@ const maxGapExamples = 5
 
 // addUnreadable records an entry that may have been a finding, but could not be read.
 func (r *reader) addUnreadable(what, reason, example string) {
-	r.unread = true
+	r.hasUnreadable = true
 	r.addGap(what, reason, strings.Trim(r.place+": "+example, ": "))
 }
 
@@ -46,7 +46,7 @@ func countLoss(list []document.Loss, what, reason, example string) []document.Lo
 }
 
 // markTruncated marks a report that lacks the final line that its tool always writes.
-func (r *reader) markTruncated() { r.failed("the report breaks off") }
+func (r *reader) markTruncated() { r.markFailed("the report breaks off") }
 
 // noteMissingNewline records that the last line has no line end. Scanners and spreadsheets end every line, and a
 // truncated line often still parses.
@@ -64,7 +64,7 @@ func (r *reader) addBadHost(h vuln.Host, title string) {
 
 // Usable returns an error for a report that has entries of which none could be read.
 func (r *Report) Usable() error {
-	if r.refusal == nil && r.unread && len(r.Hosts) == 0 {
+	if r.refusal == nil && r.hasUnreadable && len(r.Hosts) == 0 {
 		return fmt.Errorf("nothing in it could be read: %s", r.gapList())
 	}
 	return r.refusal

@@ -26,15 +26,15 @@ var (
 	schemePorts = map[string]uint16{"http": 80, "https": 443}
 	noValue     = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
-	brokenAddress  = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
-	addressInText  = regexp.MustCompile(`\d+\.\d+\.\d+`)
-	addressRange   = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
-	rangeSeparator = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
-	remark         = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
-	listSeparator  = regexp.MustCompile(`[,;、|\n]|和|以?及`)
-	slashedList    = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
-	secondURL      = regexp.MustCompile(`[\s,;、，；]https?://`)
-	network        = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
+	brokenAddress   = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
+	addressInText   = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	addressRange    = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
+	rangeSeparator  = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
+	bracketedRemark = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
+	listSeparator   = regexp.MustCompile(`[,;、|\n]|和|以?及`)
+	slashedList     = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
+	secondURL       = regexp.MustCompile(`[\s,;、，；]https?://`)
+	networkPattern  = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
 func isPlaceholder(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
@@ -65,7 +65,7 @@ func isHan(c rune) bool   { return unicode.Is(unicode.Han, c) }
 func parseTarget(text string) (t target, ok bool) {
 	host := text
 	if _, err := netip.ParseAddr(text); err != nil {
-		if p, err := netip.ParsePrefix(text); network.MatchString(text) && (err != nil || !p.IsSingleIP()) {
+		if p, err := netip.ParsePrefix(text); networkPattern.MatchString(text) && (err != nil || !p.IsSingleIP()) {
 			return t, false
 		}
 		scheme, rest, ok := strings.Cut(text, "://")
@@ -135,7 +135,7 @@ func parseTargets(text string) (all []target) {
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
-	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
+	text = bracketedRemark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
 	bareNames := 0
 	for _, item := range listSeparator.Split(text, -1) {
 		item = strings.TrimSpace(item)
@@ -161,7 +161,7 @@ func parseTargets(text string) (all []target) {
 // describes.
 func parseItem(item string) []target {
 	var inner []target
-	for _, s := range remark.FindAllString(item, -1) {
+	for _, s := range bracketedRemark.FindAllString(item, -1) {
 		s = strings.Trim(s, "()[]【】 ")
 		if t, ok := parseTarget(s); ok && (t.Address != "" || strings.Contains(t.Name, ".")) {
 			inner = append(inner, t)
@@ -169,7 +169,7 @@ func parseItem(item string) []target {
 			return nil
 		}
 	}
-	outer, ok := parseWords(strings.Fields(remark.ReplaceAllString(item, " ")))
+	outer, ok := parseWords(strings.Fields(bracketedRemark.ReplaceAllString(item, " ")))
 	switch {
 	case !ok || len(inner) > 1:
 		return nil

@@ -32,7 +32,7 @@ type layout struct {
 
 // fill returns a copy of f with the fields from n added.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
-	if !r.spend(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) { // these are copied
+	if !r.chargeBudget(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) { // these are copied
 		return vuln.Finding{}
 	}
 	l.fillLocation(&f, n)
@@ -53,7 +53,7 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, cwes))
 	f.CPEs = slices.Concat(f.CPEs,
 		extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
-	f.References = slices.Concat(f.References, extract(n, l.references, references))
+	f.References = slices.Concat(f.References, extract(n, l.references, parseReferences))
 	f.Tags = slices.Concat(f.Tags, n.Texts(l.tags))
 	return f
 }
@@ -108,7 +108,7 @@ func extract(n *node, paths string, find func(string) []string) []string {
 func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
 	byCheck := map[string]vuln.Finding{}
 	for _, n := range nodes {
-		if f := r.fill(vuln.Finding{}, n, l); r.spend(findingSize(f)) {
+		if f := r.fill(vuln.Finding{}, n, l); r.chargeBudget(findingSize(f)) {
 			byCheck[strings.ToLower(f.Check)] = f
 		}
 	}
@@ -157,9 +157,9 @@ func publicIDs(s string) []string {
 	return idPattern.FindAllString(strings.ToUpper(s), -1)
 }
 
-func cwes(s string) []string {
+func cwes(text string) []string {
 	var all []string
-	for _, m := range cwePattern.FindAllStringSubmatch(s, -1) {
+	for _, m := range cwePattern.FindAllStringSubmatch(text, -1) {
 		for number := range strings.FieldsSeq(strings.ReplaceAll(m[1]+m[2], ",", " ")) {
 			all = append(all, "CWE-"+number)
 		}
@@ -167,8 +167,8 @@ func cwes(s string) []string {
 	return all
 }
 
-// references returns the links in a piece of HTML, or else the lines of a text.
-func references(s string) []string {
+// parseReferences returns the links in a piece of HTML, or else the lines of a text.
+func parseReferences(s string) []string {
 	if strings.HasPrefix(s, "<") {
 		return linkPattern.FindAllString(s, -1)
 	}

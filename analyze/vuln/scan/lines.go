@@ -61,7 +61,7 @@ func (r *reader) lines(text string) {
 		case closingComment.MatchString(line):
 			awaitingClosingComment = false
 		case nucleiFailure.MatchString(line):
-			r.failed(line)
+			r.markFailed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
 		// The line is blank, a comment, noise, or a result that readLine has just recorded.
@@ -124,7 +124,7 @@ func grepableLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "", parts[1], parts[2])
 	switch {
 	case parts[3] == "Timeout" || strings.Contains(parts[5], "Status: Timeout"):
-		r.failed("host timeout: " + parts[1])
+		r.markFailed("host timeout: " + parts[1])
 	case parts[3] != "" && parts[3] != "Up":
 		r.losses.Add("host", "did not answer", parts[1])
 		return
@@ -169,7 +169,7 @@ func niktoLine(r *reader, parts []string) {
 		r.addPort(f, "open")
 		return
 	}
-	f.References = references(parts[3])
+	f.References = parseReferences(parts[3])
 	f.IDs = publicIDs(parts[3])
 	f.Evidence = parts[4]
 	f.Path = parts[5]

@@ -36,7 +36,7 @@ func openvasXML(r *reader, top *node) {
 		r.checkFinished(report.Text("scan_run_status"), "Done")
 		results := report.All("results/result|result")
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
-			r.failed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
+			r.markFailed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
 		}
 		for _, result := range results {
 			f := r.fill(vuln.Finding{}, result, openvasResult)
@@ -57,7 +57,7 @@ func openvasXML(r *reader, top *node) {
 		for _, h := range report.All("host") {
 			r.addHost(r.fill(vuln.Finding{}, h, layout{host: "ip"}).Host)
 		}
-		r.failed(report.Prose("errors/error/description"))
+		r.markFailed(report.Prose("errors/error/description"))
 	}
 }
 

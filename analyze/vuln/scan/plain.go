@@ -298,14 +298,14 @@ func (r *reader) plainRow(row table.Row) {
 	}
 }
 
-type port struct {
+type portSpec struct {
 	number   uint16
 	protocol string
 }
 
 // plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
-func plainPorts(text string) (ports []port, ok bool) {
-	text = remark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
+func plainPorts(text string) (ports []portSpec, ok bool) {
+	text = bracketedRemark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
 	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
 		if item == "" {
 			continue
@@ -318,7 +318,7 @@ func plainPorts(text string) (ports []port, ok bool) {
 		if err != nil {
 			return nil, false
 		}
-		ports = append(ports, port{uint16(number), cmp.Or(m[1], m[3])})
+		ports = append(ports, portSpec{uint16(number), cmp.Or(m[1], m[3])})
 	}
 	return ports, true
 }

@@ -22,7 +22,7 @@ func nmapXML(r *reader, top *node) {
 	if top.Text("nmaprun/scanner") == "masscan" {
 		r.Tool = "masscan"
 	}
-	r.failed(top.Text("nmaprun/runstats/finished/errormsg"))
+	r.markFailed(top.Text("nmaprun/runstats/finished/errormsg"))
 	run := r.fill(vuln.Finding{}, top, layout{seen: "nmaprun/start"})
 	for _, h := range top.All("nmaprun/host") {
 		if h.Text("status/state") == "down" {
@@ -30,7 +30,7 @@ func nmapXML(r *reader, top *node) {
 			continue
 		}
 		if h.Bool("timedout") {
-			r.failed("host timeout: " + h.Peek("address/addr"))
+			r.markFailed("host timeout: " + h.Peek("address/addr"))
 		}
 		nameByKey(h.All("address"), "addrtype")
 		host := r.fill(run, h, layout{

@@ -67,7 +67,7 @@ func nmapText(r *reader, text string) {
 			at = vuln.Finding{}
 			sawScanWideScripts = true
 		} else if strings.HasPrefix(line, "Skipping host ") {
-			r.failed(line)
+			r.markFailed(line)
 		} else if nmapProse.MatchString(line) {
 			r.losses.Add("line", document.NotRead, "")
 		} else if line != "" && line[0] != '#' {
@@ -108,7 +108,7 @@ func niktoText(r *reader, text string) {
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
 			f := at
 			title, see, _ := strings.Cut(m[4], " See: ")
-			f.References = references(m[1] + "\n" + strings.TrimSuffix(see, ":"))
+			f.References = parseReferences(m[1] + "\n" + strings.TrimSuffix(see, ":"))
 			f.IDs = publicIDs(line)
 			f.Evidence = m[2]
 			f.Path = m[3]

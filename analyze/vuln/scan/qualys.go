@@ -61,7 +61,7 @@ func qualysCSV(r *reader, row *node) {
 			r.losses.Add("host", state, address)
 		case host.Address == "":
 			r.losses.Add("range of hosts", "has no findings, and does not count as scanned", address)
-		case r.spend(findingSize(vuln.Finding{})):
+		case r.chargeBudget(findingSize(vuln.Finding{})):
 			r.addHost(host)
 		}
 	}

@@ -43,11 +43,11 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	switch text := bytes.TrimSpace(file.Text); {
 	case len(text) == 0, string(text) == "null":
 	case file.Syntax == document.Lines:
-		r.text(file, workbook, o)
+		r.readText(file, workbook, o)
 	case len(o.Columns) > 0:
 		r.err = fmt.Errorf("columns can be named only in a table, and this is %s", strings.ToUpper(r.Syntax))
 	default:
-		r.tree(file)
+		r.readTree(file)
 	}
 	if r.err != nil {
 		return nil, r.err
@@ -99,8 +99,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	return file, workbook, file.Parse()
 }
 
-// tree reads JSON or XML. Files may have been concatenated, so each top-level value must come from the same tool.
-func (r *reader) tree(file *document.File) {
+// readTree reads JSON or XML. Files may have been concatenated, so each top-level value must come from the same tool.
+func (r *reader) readTree(file *document.File) {
 	f, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
 		// several tools write [] or {} when they found nothing
@@ -133,8 +133,8 @@ func (r *reader) tree(file *document.File) {
 	file.Losses.AddUnread(file.Root)
 }
 
-// text reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
-func (r *reader) text(file *document.File, workbook []byte, o Options) {
+// readText reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
+func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 	if bytes.IndexByte(file.Text, '\x1b') >= 0 {
 		file.Text = colourCode.ReplaceAll(file.Text, nil)
 	}
@@ -143,8 +143,8 @@ func (r *reader) text(file *document.File, workbook []byte, o Options) {
 		data = workbook
 	}
 	switch {
-	// If scannerTable returns true, it has already read the file.
-	case len(o.Columns) == 0 && r.scannerTable(file):
+	// If readScannerTable returns true, it has already read the file.
+	case len(o.Columns) == 0 && r.readScannerTable(file):
 	case workbook == nil && hasLine(file.Text, "Nmap scan report for "):
 		nmapText(r, string(file.Text))
 		return
@@ -204,8 +204,8 @@ func hasLine(text []byte, beginning string) bool {
 	return bytes.HasPrefix(text, []byte(beginning)) || bytes.Contains(text, []byte("\n"+beginning))
 }
 
-// scannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
-func (r *reader) scannerTable(file *document.File) bool {
+// readScannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
+func (r *reader) readScannerTable(file *document.File) bool {
 	var first format
 	isHeader := func(h document.Header) bool {
 		f, known := recognize(document.Lines, h.Has)

@@ -24,8 +24,8 @@ type Report struct {
 	Gaps     []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
 	Table    *table.Summary  `json:"table,omitempty"`
 
-	unread  bool  // an entry could not be read
-	refusal error // why the table's columns were not understood; see ReadWith
+	hasUnreadable bool  // an entry could not be read
+	refusal       error // why the table's columns were not understood; see ReadWith
 }
 
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
@@ -132,8 +132,8 @@ func (r *reader) countExpansion(n int) {
 	}
 }
 
-// spend deducts size from the memory budget, and reports whether reading can continue.
-func (r *reader) spend(size int) bool {
+// chargeBudget deducts size from the memory budget, and reports whether reading can continue.
+func (r *reader) chargeBudget(size int) bool {
 	r.bytesLeft -= size
 	if r.bytesLeft < 0 && r.err == nil {
 		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge,
@@ -181,7 +181,7 @@ func (r *reader) keepHost(h vuln.Host) {
 
 // add completes a finding and keeps it.
 func (r *reader) add(f vuln.Finding) {
-	if r.err != nil || !r.spend(findingSize(f)) {
+	if r.err != nil || !r.chargeBudget(findingSize(f)) {
 		return
 	}
 	targets := r.targets(f.Host)
@@ -206,7 +206,7 @@ func (r *reader) add(f vuln.Finding) {
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
 	}
 	for i, t := range targets {
-		if i > 0 && !r.spend(findingSize(f)) {
+		if i > 0 && !r.chargeBudget(findingSize(f)) {
 			return
 		}
 		at := f
@@ -235,9 +235,9 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 	r.add(f)
 }
 
-// failed records that the scanner did not finish, so that the absence of a finding proves nothing. It ignores an empty
+// markFailed records that the scanner did not finish, so that the absence of a finding proves nothing. It ignores an empty
 // message.
-func (r *reader) failed(message string) {
+func (r *reader) markFailed(message string) {
 	if message != "" {
 		r.Failed = true
 		r.addGap("scan", "the scanner reports that a part of it failed", message)
@@ -248,6 +248,6 @@ func (r *reader) failed(message string) {
 // failure.
 func (r *reader) checkFinished(state, finished string) {
 	if state != "" && !document.NameMatches(state, finished) {
-		r.failed("its state is " + state)
+		r.markFailed("its state is " + state)
 	}
 }

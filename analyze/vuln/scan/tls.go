@@ -28,8 +28,8 @@ func testsslNested(r *reader, top *node) {
 	}
 }
 
-func testsslResult(r *reader, at vuln.Finding, n *node) {
-	f := r.fill(at, n, layout{
+func testsslResult(r *reader, location vuln.Finding, n *node) {
+	f := r.fill(location, n, layout{
 		port:     "port",
 		check:    "id",
 		severity: "severity",
@@ -43,7 +43,7 @@ func testsslResult(r *reader, at vuln.Finding, n *node) {
 		f.Title = fmt.Sprintf("%s: %.100s", f.Check, f.Evidence)
 	}
 	if document.NameMatches(n.Peek("severity"), "WARN|FATAL") { // these are about the scan, not about the server
-		r.failed(f.Title)
+		r.markFailed(f.Title)
 		f.Severity = vuln.Info
 	}
 	if f.Severity == vuln.Info && len(f.IDs) > 0 { // the IDs only name the tests that were run
@@ -151,9 +151,9 @@ var sslyzeSuites = []struct {
 func sslyzeJSON(r *reader, top *node) {
 	// The time is in UTC, because SSLyze writes datetime.utcnow().
 	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true})
-	r.failed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
+	r.markFailed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {
-		r.failed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))
+		r.markFailed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))
 		at := r.fill(run, server.First("server_location|server_info/server_location|server_info"),
 			layout{host: "ip_address|hostname", port: "port"})
 		sslyzeServer(r, at, server.First("scan_result|scan_commands_results|commands_results"))
@@ -164,15 +164,15 @@ func sslyzeXML(r *reader, top *node) {
 	if top.Peek("document/SSLyzeVersion") == "" {
 		r.err = ErrUnknown
 	}
-	r.failed(top.Prose("document/invalidTargets"))
+	r.markFailed(top.Prose("document/invalidTargets"))
 	for _, target := range top.All("document/results/target") {
-		r.failed(target.Prose("*/exception"))
+		r.markFailed(target.Prose("*/exception"))
 		sslyzeServer(r, r.fill(vuln.Finding{}, target, layout{host: "ip|host", port: "port"}), target)
 	}
 }
 
-func sslyzeServer(r *reader, at vuln.Finding, commands *node) {
-	r.addHost(at.Host)
+func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
+	r.addHost(location.Host)
 	add := func(title, id string, severity vuln.Severity, evidence []string) {
 		if len(evidence) > 0 {
 			r.add(withLocation(vuln.Finding{
@@ -180,7 +180,7 @@ func sslyzeServer(r *reader, at vuln.Finding, commands *node) {
 				IDs:      publicIDs(id),
 				Severity: severity,
 				Evidence: strings.Join(slices.Compact(evidence), "\n"),
-			}, at))
+			}, location))
 		}
 	}
 	for _, result := range commands.All(

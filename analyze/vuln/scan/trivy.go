@@ -53,13 +53,13 @@ func trivy(r *reader, top *node) {
 	r.addHost(artifact.Host)
 	for _, resource := range top.All(".|Resources|Findings|Vulnerabilities|Misconfigurations") {
 		at := artifact
-		if !r.spend(len(at.Host.Name)) {
+		if !r.chargeBudget(len(at.Host.Name)) {
 			return
 		}
 		if name := resource.Texts("Namespace|Kind|Name"); name != nil {
 			at.Host.Name = path.Join(at.Host.Name, path.Join(name...))
 		}
-		r.failed(resource.Text("Error"))
+		r.markFailed(resource.Text("Error"))
 		for _, result := range resource.All("Results") {
 			trivyResult(r, at, result)
 		}

@@ -162,23 +162,23 @@ func wpscan(r *reader, top *node) {
 		seen: "stop_time|start_time",
 	})
 	r.addHost(site.Host)
-	r.failed(top.Text("scan_aborted|not_fully_configured"))
-	r.failed(top.Text("vuln_api/error"))
+	r.markFailed(top.Text("scan_aborted|not_fully_configured"))
+	r.markFailed(top.Text("vuln_api/error"))
 	for _, n := range top.All("interesting_findings") {
 		f := r.fill(site, n, wpscanEntry)
 		f.Severity = vuln.Info
 		r.add(f)
 	}
 	for _, n := range top.All("version|main_theme|main_theme/parents|plugins/*|themes/*|themes/*/parents|timthumbs/*") {
-		part := r.fill(site, n, layout{component: "slug", version: "number|version/number", url: "location"})
+		component := r.fill(site, n, layout{component: "slug", version: "number|version/number", url: "location"})
 		if n.Name == "version" {
-			part.Component = "WordPress"
+			component.Component = "WordPress"
 		}
-		if part.Version == "" { // WPScan then lists the vulnerabilities of all versions
-			part.Status = vuln.Potential
+		if component.Version == "" { // WPScan then lists the vulnerabilities of all versions
+			component.Status = vuln.Potential
 		}
 		for _, v := range n.All("vulnerabilities|version/vulnerabilities") {
-			r.add(r.fill(part, v, wpscanEntry))
+			r.add(r.fill(component, v, wpscanEntry))
 		}
 	}
 	for _, list := range wpscanLists {
