@@ -10,6 +10,8 @@ import (
 
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
+// acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends and "|" separates
+// alternatives.
 var acunetixItem = layout{
 	path:        "Affects",
 	component:   "Parameter",
@@ -124,6 +126,7 @@ func acunetixExport(r *reader, top *node) {
 			seen: "info/end_date|info/start_date",
 		})
 		r.addHost(site.Host)
+		// The export describes each type of vulnerability once. Each result starts from the type that its vt_id names.
 		types := r.definitions(run.All("vulnerability_types"), acunetixType)
 		for _, n := range run.All("vulnerabilities/info") {
 			r.add(r.fill(withLocation(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{

@@ -26,6 +26,7 @@ var (
 	schemePorts = map[string]uint16{"http": 80, "https": 443}
 	noValue     = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
+	// brokenAddress matches a malformed IPv4 address or a range, which must not be taken for a host name.
 	brokenAddress   = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
 	addressInText   = regexp.MustCompile(`\d+\.\d+\.\d+`)
 	addressRange    = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
@@ -50,6 +51,7 @@ func isHostName(s string) bool {
 	for _, c := range s {
 		switch {
 		case c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '-', c == '_', c == '.':
+		// Any other character must be Chinese, in a dotted name that contains no address.
 		case !unicode.Is(unicode.Han, c) || lastLabel == s || addressInText.MatchString(s):
 			return false
 		}
@@ -222,6 +224,8 @@ func ParseHosts(text string) (hosts []vuln.Host) {
 
 // targets returns the hosts that h stands for, or nil if it cannot match any asset.
 func (r *reader) targets(h vuln.Host) []target {
+	// The name needs no parsing if it is empty or valid, or if it is from a Trivy report, whose hosts are images with
+	// names of any form.
 	if h.Name == "" || r.Tool == ToolTrivy && r.Table == nil || isHostName(h.Name) {
 		if h.String() == "" {
 			return nil

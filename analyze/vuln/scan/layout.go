@@ -60,6 +60,7 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 
 func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
+		// Take marks a text as read if the function accepts it. Unread texts are later reported as losses.
 		document.Take(host, ".", func(s string) (string, bool) { return s, locate(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {
@@ -69,6 +70,7 @@ func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	setParsed(&f.Port, n, l.port, func(s string) (uint16, bool) {
 		m := portPattern.FindStringSubmatch(s)
 		if m == nil {
+			// A port such as "general/tcp" means the host as a whole.
 			return 0, strings.HasPrefix(s, "general/")
 		}
 		setIfNonZero(&f.Protocol, m[2])

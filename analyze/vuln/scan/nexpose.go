@@ -13,6 +13,8 @@ var nexposeLevels = []vuln.Severity{
 	vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical,
 }
 
+// nexposeDefinition gives the path of each field in the definition of a vulnerability. In a path, "/" descends and "|"
+// separates alternatives.
 var nexposeDefinition = layout{
 	check:       "id",
 	title:       "title",
@@ -134,8 +136,10 @@ func nexposeCoded(r *reader, f vuln.Finding, code string) {
 	case "", "ve", "vv":
 	case "vp":
 		f.Status = vuln.Potential
+	// The host is not vulnerable.
 	case "nv", "np":
 		f.Status = vuln.Passed
+	// An exception was granted for the vulnerability.
 	case "ee", "ev", "ep":
 		f.Status = vuln.Dismissed
 	case "er", "uk":

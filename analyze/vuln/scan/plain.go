@@ -98,6 +98,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		if r.err != nil {
 			break
 		}
+		// A row with too few cells suggests that the file is truncated.
 		r.checkWidth(row)
 		if row.Fault != "" {
 			r.addUnreadable("row", "cannot be read", row.Fault)
@@ -112,6 +113,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	}
 	for _, skip := range t.Summary.Skipped {
 		switch {
+		// Only skipped sheets matter here.
 		case skip.Code != table.SkipSheet && skip.Code != table.SkipHidden:
 		case document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
@@ -265,6 +267,8 @@ func (r *reader) plainRow(row table.Row) {
 	}
 	locate(&f, cell(row, "host"))
 	locate(&f, cell(row, "hostname"))
+	// The URL column holds a path or a full URL. A full URL supplies the host if there is none yet, and otherwise a
+	// missing port.
 	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
 		f.Path = link
 	} else if f.URLs = strings.Fields(link); f.Host.String() == "" {

@@ -41,6 +41,7 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: bytesMax}
 	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
 	switch text := bytes.TrimSpace(file.Text); {
+	// The report is empty.
 	case len(text) == 0, string(text) == "null":
 	case file.Syntax == document.Lines:
 		r.readText(file, workbook, o)
@@ -56,6 +57,7 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if !file.Complete() && len(unreadParts) == 0 {
 		r.addGap("file", "a part of it could not be read", "")
 	}
+	// Losses are the parts of the file that were not read. Gaps are the losses that may hide a finding.
 	file.Losses.Merge(r.Gaps)
 	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(unreadParts, r.Gaps, r.truncationHints)
 	return &r.Report, nil

@@ -14,15 +14,16 @@ import (
 
 // Report is the parsed content of one file.
 type Report struct {
-	Tool     string          `json:"tool"`   // "" for an empty report, which looks the same for several tools
-	Syntax   string          `json:"syntax"` // xml, json, csv, xlsx or text
-	Encoding string          `json:"encoding"`
-	Hosts    []vuln.Host     `json:"hosts"` // also those without findings
-	Findings []vuln.Finding  `json:"-"`
-	Losses   []document.Loss `json:"losses"`
-	Failed   bool            `json:"failed,omitempty"` // the scanner did not finish
-	Gaps     []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
-	Table    *table.Summary  `json:"table,omitempty"`
+	Tool     string         `json:"tool"`   // "" for an empty report, which looks the same for several tools
+	Syntax   string         `json:"syntax"` // xml, json, csv, xlsx or text
+	Encoding string         `json:"encoding"`
+	Hosts    []vuln.Host    `json:"hosts"` // also those without findings
+	Findings []vuln.Finding `json:"-"`
+	// Losses lists the parts of the file that were not read or not understood.
+	Losses []document.Loss `json:"losses"`
+	Failed bool            `json:"failed,omitempty"` // the scanner did not finish
+	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
+	Table  *table.Summary  `json:"table,omitempty"`
 
 	hasUnreadable bool  // an entry could not be read
 	refusal       error // why the table's columns were not understood; see ReadWith
@@ -235,8 +236,8 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 	r.add(f)
 }
 
-// markFailed records that the scanner did not finish, so that the absence of a finding proves nothing. It ignores an empty
-// message.
+// markFailed records that the scanner did not finish, so that the absence of a finding proves nothing. It ignores an
+// empty message.
 func (r *reader) markFailed(message string) {
 	if message != "" {
 		r.Failed = true

@@ -171,6 +171,8 @@ func sslyzeXML(r *reader, top *node) {
 	}
 }
 
+// sslyzeServer derives findings from the results of one server's scan commands. A finding is added only if it has
+// evidence.
 func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 	r.addHost(location.Host)
 	add := func(title, id string, severity vuln.Severity, evidence []string) {

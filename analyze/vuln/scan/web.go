@@ -6,6 +6,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// nucleiResult gives the path of each field of a finding in nuclei's JSON. In a path, "/" descends and "|" separates
+// alternatives.
 var nucleiResult = layout{
 	host:        "ip|host|url",
 	port:        "port",
