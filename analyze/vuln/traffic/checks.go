@@ -10,13 +10,13 @@ import (
 )
 
 type check struct {
-	name     string
-	kinds    string // event kinds, separated by spaces
-	matches  func(*event.Event) bool
-	severity vuln.Severity
-	tag      string
-	en, zh   string
-	solution string // in Chinese, as tickets are
+	name             string
+	kinds            string // event kinds, separated by spaces
+	matches          func(*event.Event) bool
+	severity         vuln.Severity
+	tag              string
+	titleEN, titleZH string
+	solution         string // in Chinese, as tickets are
 }
 
 var checks = []check{

@@ -101,8 +101,8 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	w.findings = append(w.findings, vuln.Finding{
 		Tool:     Source,
 		Check:    s.check.name,
-		Title:    s.check.en,
-		TitleZH:  s.check.zh,
+		Title:    s.check.titleEN,
+		TitleZH:  s.check.titleZH,
 		Severity: s.check.severity,
 		Status:   vuln.Open,
 		Tags:     []string{s.check.tag},
