@@ -9,6 +9,7 @@ import (
 	"fengsui/capture/password"
 )
 
+// check is a vulnerability that can be recognized from a single traffic event.
 type check struct {
 	name             string
 	kinds            string // event kinds, separated by spaces
