@@ -90,7 +90,7 @@ func (s *scanner) scanJSON(text string) bool {
 			end := stringEnd(text, i)
 			raw := text[i+1 : end]
 			next := trimStart(text[min(end+1, len(text)):])
-			if comment, is := strings.CutPrefix(next, "/*"); is {
+			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
 				next = trimStart(after)
 			}
@@ -113,9 +113,9 @@ func (s *scanner) scanJSON(text string) bool {
 			}
 			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
 			// Jackson wrapper array.
-			if hinted := lastPunct == ':' && isTypeKey(s.name); hinted ||
+			if isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name); isTypeKeyValue ||
 				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
-				if h, found := s.checker.TypeHint(raw, hinted); found {
+				if h, found := s.checker.TypeHint(raw, isTypeKeyValue); found {
 					s.recordHit(h, raw)
 				}
 			}
@@ -173,7 +173,7 @@ func (s *scanner) scanXML(text string) bool {
 	for text != "" && s.budget >= 0 {
 		content, rest, _ := strings.Cut(text, "<")
 		s.scanXMLText(strings.TrimSpace(content))
-		if data, is := strings.CutPrefix(rest, "![CDATA["); is {
+		if data, isCDATA := strings.CutPrefix(rest, "![CDATA["); isCDATA {
 			data, text, _ = strings.Cut(data, "]]>")
 			s.scanValue(data)
 			continue

@@ -205,14 +205,14 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 		complete: done && from == 0,
 	}
 	a.bytesScanned = len(r.Body.Data)
-	proved := true
+	allSucceeded := true
 	for i := range a.findings {
 		if a.verdicts[i].outcome != alert.OutcomeSucceeded {
 			a.verdicts[i] = a.findings[i].evaluateResponse(&seen)
 		}
-		proved = proved && a.verdicts[i].outcome == alert.OutcomeSucceeded
+		allSucceeded = allSucceeded && a.verdicts[i].outcome == alert.OutcomeSucceeded
 	}
-	return done || proved || r.Body.Truncated
+	return done || allSucceeded || r.Body.Truncated
 }
 
 // Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only

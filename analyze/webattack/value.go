@@ -64,12 +64,12 @@ type finding struct {
 
 // scanner scans one request at a time. It allocates only for findings.
 type scanner struct {
-	detector *Detector
-	checker  syntax.Checker
-	found    []finding
-	hits     int        // includes hits that were not kept
-	want     syntax.Set // classes without a certain finding yet
-	budget   int
+	detector  *Detector
+	checker   syntax.Checker
+	found     []finding
+	hits      int        // includes hits that were not kept
+	undecided syntax.Set // classes without a certain finding yet
+	budget    int
 
 	part   part
 	name   string
@@ -90,7 +90,7 @@ func newScanner(d *Detector) *scanner { return &scanner{detector: d, seed: mapha
 
 func (s *scanner) begin() {
 	s.found = nil
-	s.want = s.detector.enabled
+	s.undecided = s.detector.enabled
 	s.budget = scanBudget
 }
 
@@ -109,7 +109,7 @@ func (s *scanner) end() []finding {
 func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
 	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
-	if !s.want.Has(h.Class) || i >= 0 && h.Doubtful {
+	if !s.undecided.Has(h.Class) || i >= 0 && h.Doubtful {
 		return
 	}
 	f := finding{
@@ -127,7 +127,7 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		f.Expect = ""
 	}
 	if !h.Doubtful {
-		s.want &^= h.Class.Set()
+		s.undecided &^= h.Class.Set()
 	}
 	if i >= 0 {
 		s.found[i] = f
