@@ -27,6 +27,7 @@ func isSecretName(name string) bool {
 	var low [64]byte
 	n := copy(low[:], name)
 	for i, c := range low[:n] {
+		// Convert ASCII upper case to lower case. The byte subtraction wraps around for smaller characters.
 		if c-'A' < 26 {
 			low[i] = c | 0x20
 		}
@@ -99,6 +100,7 @@ var partNames = [...]text{
 
 var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
 
+// explanation says where in the request the attack was found, which construct (Form) it used, and how it was encoded.
 func (f *finding) explanation(request string) text {
 	where := partNames[f.part]
 	switch {
@@ -129,8 +131,8 @@ func (f *finding) explanation(request string) text {
 	return explanation
 }
 
-// newAlert builds the alert for a finding. It returns nil for a doubtful finding that the response does not confirm.
-// The caller adds where the attack was seen.
+// newAlert builds the alert for a finding. It returns nil for a doubtful finding, one that harmless requests also
+// produce, unless the response confirms it. The caller adds where the attack was seen.
 func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil

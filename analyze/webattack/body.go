@@ -24,6 +24,7 @@ func (s *scanner) scanBody(body, contentType string) {
 			s.scanPairs(body)
 		}
 	case s.scanXMLBody(body) || s.scanDocument(body):
+		// A one-line document that is declared as a form may be parsed as a form too.
 		if isForm && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
 			s.scanPairs(body)
 		}
@@ -62,6 +63,7 @@ func (s *scanner) scanDocument(text string) bool {
 // scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
 func (s *scanner) scanXMLBody(body string) bool {
 	body = trimStart(body)
+	// Server-side script tags, such as "<%" and "<?php", do not begin XML.
 	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) &&
 		s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
@@ -81,6 +83,7 @@ func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string
 // scanJSON scans the strings of a JSON document. It accepts Fastjson's extensions (single quotes, comments, bare keys)
 // and truncated input, and reports whether text contained only such syntax.
 func (s *scanner) scanJSON(text string) bool {
+	// Decoded strings are pushed onto the arena, a stack of bytes, and popped when they have been scanned.
 	base := len(s.arena)
 	defer func() { s.arena = s.arena[:base] }()
 	var lastPunct byte // the last punctuation character
@@ -94,6 +97,7 @@ func (s *scanner) scanJSON(text string) bool {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
 				next = trimStart(after)
 			}
+			// If anything but JSON punctuation follows the string, this is not JSON.
 			if next != "" && strings.IndexByte(":,]}/{[", next[0]) < 0 {
 				return false
 			}
@@ -132,7 +136,8 @@ func (s *scanner) scanJSON(text string) bool {
 				return false
 			}
 			i += n + 3
-		// Outside strings, only the characters of numbers, literals and bare keys may occur.
+		// Outside strings, only the characters of numbers, literals and bare keys may occur. MarksOf returns the
+		// classes of special characters in a text.
 		case c > ' ' && syntax.MarksOf(text[i:i+1])&^(syntax.Dot|syntax.Plus) != 0:
 			return false
 		}
@@ -318,7 +323,7 @@ func (s *scanner) scanFile(name, content string) {
 }
 
 // scanUpload scans content that the server is asked to store under the given name. Outside a multipart file, a hit at
-// offset 0 counts only if the content begins with a server-side script tag.
+// offset 0 (h.At) counts only if the content begins with a server-side script tag.
 func (s *scanner) scanUpload(name, content string) {
 	if h, found := s.checker.File(name, content); found &&
 		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||

@@ -21,6 +21,8 @@ import (
 // unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
+// hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 lowers the case of a letter, and an
+// unsigned comparison such as c-'0' < 10 tests both ends of a range.
 func hexValue(c byte) int {
 	switch {
 	case c-'0' < 10:
@@ -74,6 +76,7 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 // dropPercent removes percent signs inside words, as ASP does: un%ion.
 func dropPercent(dst []byte, s string) []byte {
 	for i := range len(s) {
+		// Keep every byte except a percent sign between two letters.
 		if s[i] != '%' || i == 0 || i+1 == len(s) || s[i-1]|0x20-'a' >= 26 || s[i+1]|0x20-'a' >= 26 {
 			dst = append(dst, s[i])
 		}

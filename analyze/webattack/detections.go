@@ -15,6 +15,8 @@ type detection struct {
 	title, meaning, advice text
 }
 
+// detections describes each class of attack. An entry lists the rule ID, the category, the level, the ATT&CK
+// techniques, and the title, meaning and advice.
 var detections = [syntax.Classes]detection{
 	syntax.SQL: {
 		"web-sql-injection", "injection", alert.Medium,

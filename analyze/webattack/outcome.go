@@ -127,6 +127,8 @@ func (f *finding) evaluateResponse(r *response) verdict {
 			alert.OutcomeSucceeded,
 			text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"},
 		}
+	// The payload asked the server to wait for f.Delay, and the response took that long. A delay does not confirm a
+	// doubtful finding, one that harmless requests also produce.
 	case f.Delay >= 2*time.Second && r.latency >= f.Delay-maxAckDelay && !refused && !f.Doubtful:
 		return verdict{
 			alert.OutcomeSucceeded,

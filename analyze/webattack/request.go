@@ -11,6 +11,7 @@ import (
 )
 
 var (
+	// A Form describes the detected construct in an alert.
 	formEncodedDots     = syntax.Form{EN: "a step up that is encoded to get past a filter", ZH: "经编码以绕过过滤的上级目录"}
 	formUploadTraversal = syntax.Form{EN: "a name that leads out of the upload directory", ZH: "指向上传目录之外的文件名"}
 	formTwoLengths      = syntax.Form{EN: "two different Content-Length values", ZH: "两个不同的 Content-Length"}
@@ -71,7 +72,7 @@ func (s *scanner) scanTarget(uri string) {
 	s.part = partPath
 	s.name = ""
 	// Skip ordinary paths: those with no special characters but slashes and dots, and no sign of a traversal or a
-	// sensitive directory.
+	// sensitive directory. MarksOf returns the classes of special characters in a text.
 	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") ||
 		strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
 		s.scanPath(path)
@@ -129,6 +130,7 @@ func isPlainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
+			// Other is punctuation that no check needs, and High is any non-ASCII byte.
 			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 &&
 				// These substrings occur in attacks on class loaders and in prototype pollution.
 				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
@@ -151,6 +153,7 @@ func (s *scanner) scanURLEncoded(text string) {
 }
 
 func (s *scanner) scanHeader(name, value string) {
+	// HTTP/2's :path header has already been scanned as the request's target.
 	if len(value) < 4 || name == ":path" {
 		return
 	}

@@ -94,6 +94,7 @@ func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Directio
 		return // no attack is waiting for this response
 	}
 	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
+		// The last argument marks the change as seen ahead of its delivery.
 		if tx.Base().Changed(dir.Other()) {
 			in.inspect(p, f, dir.Other(), tx, true)
 		}

@@ -50,7 +50,8 @@ func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
 
-// finding is an attack of one class in a request. It does not reference the request's memory.
+// finding is an attack of one class in a request. It does not reference the request's memory. The hit is Doubtful if
+// harmless requests look the same, and its Expect is the output of a server that ran the payload.
 type finding struct {
 	syntax.Hit
 	part    part
@@ -119,6 +120,8 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		layers:          slices.Clone(s.layers),
 		proofsInRequest: findProofs(text, h.Class),
 	}
+	// Quote the attack unless the value may be confidential: it is nested in a secret, is a cookie, or has the name of
+	// a secret and is not a file.
 	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
 		f.excerpt = excerpt(text, h.At)
 	}
@@ -176,6 +179,7 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	marks := syntax.MarksOf(text)
+	// marks holds the classes of special characters in text. High stands for non-ASCII bytes.
 	if marks&(syntax.Control|syntax.High) != 0 && s.scanNonUTF8(text, marks) {
 		return
 	}
@@ -196,6 +200,7 @@ func (s *scanner) scanValue(text string) {
 
 // scanUnescaped scans a value again after undoing the first kind of escaping that applies to it.
 func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
+	// In a path, or in a value that already has spaces, a plus does not stand for a space.
 	decode := decodeForm
 	if s.part == partPath || marks&syntax.Space != 0 {
 		decode = decodePath
