@@ -119,7 +119,7 @@ func (s *scanner) scanJSON(text string) bool {
 			// Jackson wrapper array.
 			if isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name); isTypeKeyValue ||
 				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
-				if h, found := s.checker.TypeHint(raw, isTypeKeyValue); found {
+				if h, found := s.checker.CheckTypeHint(raw, isTypeKeyValue); found {
 					s.recordHit(h, raw)
 				}
 			}
@@ -313,7 +313,7 @@ func (s *scanner) scanFile(name, content string) {
 		s.decodeLayer(layerURL, decodePath, name, func(s *scanner, name string) { s.scanUpload(name, content) })
 	}
 	switch start := trimStart(content); {
-	case syntax.IsObject(content):
+	case syntax.IsSerializedObject(content):
 		s.scanBinary(content)
 	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") ||
 		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):

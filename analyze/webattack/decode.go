@@ -260,7 +260,7 @@ const gzipMagic = "\x1f\x8b\x08"
 // isObjectOrGzip reports whether b begins like a serialized object or gzip data, the only binary data that is worth
 // decoding in full.
 func isObjectOrGzip(b []byte) bool {
-	return syntax.IsObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
+	return syntax.IsSerializedObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
 }
 
 // isBinary reports whether the first n bytes of s include a control byte.

@@ -217,7 +217,7 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	hasEscapes := marks&syntax.Backslash != 0
 	// next to tags, entities are text that an editor has escaped
 	hasEntities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
-	if (hasEscapes || hasEntities) && !syntax.IsText(text) &&
+	if (hasEscapes || hasEntities) && !syntax.IsProse(text) &&
 		(hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
 			hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
 		return
@@ -235,7 +235,7 @@ func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 		return true
 	case isUTF16(text):
 		return s.decodeLayer(layerUTF16, decodeUTF16, text, (*scanner).scanValue)
-	case syntax.IsObject(text):
+	case syntax.IsSerializedObject(text):
 		s.scanBinary(text)
 		return true
 	case marks&syntax.High == 0 || utf8.ValidString(text):
@@ -250,9 +250,9 @@ func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 
 // scanBinary scans binary data.
 func (s *scanner) scanBinary(b string) {
-	if h, found := s.checker.Binary(b); found {
+	if h, found := s.checker.CheckBinary(b); found {
 		s.recordHit(h, b)
-	} else if syntax.IsObject(b) && len(s.layers) < layersMax/2 { // Java reads class names in overlong UTF-8 too
+	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 { // Java reads class names in overlong UTF-8 too
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
 	if i := strings.Index(b, "${jndi:"); i >= 0 {

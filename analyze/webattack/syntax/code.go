@@ -71,7 +71,7 @@ func (c *Checker) findDangerousCall() Hit {
 			break
 		}
 		i += n
-		if begin, sure := findDangerousCall(s, i); begin >= 0 {
+		if begin, sure := dangerousCallAt(s, i); begin >= 0 {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
@@ -86,8 +86,8 @@ func (c *Checker) findDangerousCall() Hit {
 	return Hit{}
 }
 
-// findDangerousCall returns the start of the dangerous call whose opening parenthesis is at index open, or -1.
-func findDangerousCall(s string, open int) (begin int, sure bool) {
+// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1.
+func dangerousCallAt(s string, open int) (begin int, sure bool) {
 	begin = findIndirectCall(s, open)
 	if begin >= 0 {
 		return begin, true

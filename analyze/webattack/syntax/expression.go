@@ -155,7 +155,7 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 
 // evalArithmetic evaluates an expression such as "7*7" or "1000+337". The only reason to put one into a template is to
 // probe whether it is evaluated.
-func evalArithmetic(body string) (result string, is bool) {
+func evalArithmetic(body string) (result string, ok bool) {
 	if _, assigned, has := strings.Cut(body, "="); has {
 		body = assigned
 	}

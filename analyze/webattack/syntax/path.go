@@ -43,15 +43,15 @@ func (c *Checker) checkTraversal() Hit {
 	if s == "" || len(s) > 8192 {
 		return Hit{}
 	}
-	lead := strings.Index(c.lower, s[:1])
+	trimmedStart := strings.Index(c.lower, s[:1])
 	isFreeText := isNameIn(c.Name, freeTextParams)
 	if c.Marks&Colon != 0 && c.Place != Path {
 		if hasAnyPrefix(s, wrapperSchemes...) ||
 			strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
-			return Hit{Form: formWrapper, At: lead, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
+			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
 		}
 		if c.isRemoteInclude(s) {
-			return Hit{Form: formRemoteInclude, At: lead}
+			return Hit{Form: formRemoteInclude, At: trimmedStart}
 		}
 	}
 	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
@@ -83,14 +83,14 @@ func (c *Checker) checkTraversal() Hit {
 			s[0] == '.' || strings.HasPrefix(s, "web-inf")
 		if systemFileAt >= 0 && absolute && !strings.Contains(clean[:systemFileAt], " ") &&
 			(c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@') {
-			return Hit{Form: formSystemFile, At: lead, Doubtful: isFreeText}
+			return Hit{Form: formSystemFile, At: trimmedStart, Doubtful: isFreeText}
 		}
 		return Hit{}
 	}
 	// Relative links to images, scripts and pages are common, so they must climb further to count. Each empty case
 	// below is a hit.
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
-	h := Hit{Form: formTraversal, At: lead + firstUp}
+	h := Hit{Form: formTraversal, At: trimmedStart + firstUp}
 	switch {
 	case systemFileAt >= 0, obfuscated, !isStaticFile && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4,
 		levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
@@ -172,17 +172,17 @@ func (c *Checker) isRemoteInclude(s string) bool {
 		return false
 	}
 	file := strings.TrimRight(s, "?\x00#")
-	kind := file[strings.LastIndexByte(file, '.')+1:]
+	extension := file[strings.LastIndexByte(file, '.')+1:]
 	host := file[strings.IndexByte(file, ':')+1:]
 	switch {
 	case strings.Contains(file, "?"):
 		return false
-	case len(file) < len(s) && (kind == "txt" || kind == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
+	case len(file) < len(s) && (extension == "txt" || extension == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
 	// Otherwise the parameter must be typical of include(), and the URL must end in "?" or name a script on a numeric
 	// host.
 	return isNameIn(c.Name, includeParamNames) &&
 		(len(file) < len(s) && s[len(s)-1] == '?' ||
-			isDigit(byteAt(host, 2)) && (kind == "txt" || kind == "php" || kind == "inc"))
+			isDigit(byteAt(host, 2)) && (extension == "txt" || extension == "php" || extension == "inc"))
 }

@@ -91,9 +91,9 @@ func inCodeSample(low string, pos int) (in, provesProse bool) {
 	}
 }
 
-// IsText reports whether a value is written for human readers, so that its entities and escapes are meant to be
+// IsProse reports whether a value is written for human readers, so that its entities and escapes are meant to be
 // displayed.
-func IsText(text string) bool {
+func IsProse(text string) bool {
 	return proseScore(text) >= sentenceScore ||
 		containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
 }

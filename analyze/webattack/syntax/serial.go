@@ -66,15 +66,15 @@ const (
 	netMagic  = "\x00\x01\x00\x00\x00\xff\xff\xff\xff"
 )
 
-// IsObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
-func IsObject(b string) bool {
+// IsSerializedObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
+func IsSerializedObject(b string) bool {
 	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
 		"c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
 
-// Binary checks binary data for a deserialization attack.
-func (c *Checker) Binary(b string) (h Hit, found bool) {
-	if !IsObject(b) && !strings.Contains(b, javaMagic) {
+// CheckBinary checks binary data for a deserialization attack.
+func (c *Checker) CheckBinary(b string) (h Hit, found bool) {
+	if !IsSerializedObject(b) && !strings.Contains(b, javaMagic) {
 		return Hit{}, false
 	}
 	c.reset(Value{Text: b})
@@ -98,7 +98,7 @@ func (c *Checker) checkBinaryObject() Hit {
 		}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
-	case strings.Contains(s, javaMagic) || IsObject(c.Text):
+	case strings.Contains(s, javaMagic) || IsSerializedObject(c.Text):
 		if i := indexAny(s, gadgets); i >= 0 {
 			return Hit{Form: formJavaObject, At: i}
 		}
@@ -164,9 +164,9 @@ func indexPHPObject(s string) int {
 	return -1
 }
 
-// TypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as @type
+// CheckTypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as @type
 // names the class, and false if an array element does.
-func (c *Checker) TypeHint(class string, hinted bool) (h Hit, found bool) {
+func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false
 	}

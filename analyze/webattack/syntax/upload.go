@@ -37,7 +37,7 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	}
 	h = Hit{Class: Upload, At: max(tag, 0)}
 	switch {
-	case tag >= 0 && isWebShell(c.lower[tag:]) && (!text || !IsText(c.lower[:tag])):
+	case tag >= 0 && isWebShell(c.lower[tag:]) && (!text || !IsProse(c.lower[:tag])):
 		h.Form = formShellContent
 	case hidden || double && tag >= 0:
 		h.Form = formHiddenType
