@@ -29,6 +29,7 @@ var (
 // dangerous calls.
 func (c *Checker) checkCode() Hit {
 	s := c.lower
+	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Backslash != 0 && c.Place != Header {
 		if i := strings.Index(s, `think\`); i >= 0 && i < 24 &&
 			containsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
@@ -86,13 +87,15 @@ func (c *Checker) findDangerousCall() Hit {
 	return Hit{}
 }
 
-// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1.
+// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1. sure is
+// false if the call could also be harmless.
 func dangerousCallAt(s string, open int) (begin int, sure bool) {
 	begin = findIndirectCall(s, open)
 	if begin >= 0 {
 		return begin, true
 	}
 	near := max(0, open-32)
+	// Find the name before the parenthesis, skipping white space and a comment.
 	lead := strings.TrimRight(s[near:open], " \t\r\n")
 	if i := strings.LastIndex(lead, "/*"); i >= 0 && strings.HasSuffix(lead, "*/") {
 		lead = strings.TrimRight(lead[:i], " ")
@@ -119,6 +122,7 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 		if byteAt(argument, 0) == ')' || isDigit(byteAt(argument, 0)) || byteAt(argument, 0) == '-' {
 			return begin, true
 		}
+	// Printing counts only as a scanner's probe: a digest, a character code, or a number written to the response.
 	case printFuncs[name]:
 		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, 3) == '(' ||
 			name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
@@ -154,6 +158,7 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 // -1.
 func findIndirectCall(s string, open int) int {
 	near := max(0, open-32)
+	// A variable is called with request data, as in $f($_POST['x']).
 	if hasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
 		if i := strings.LastIndexByte(s[near:open], '$'); i >= 0 && allOf(s[near+i+1:open], isWordByte) {
 			return near + i

@@ -169,6 +169,8 @@ func evalArithmetic(body string) (result string, ok bool) {
 	}
 	left := strings.Trim(body[:i], ` '"`)
 	right := strings.Trim(body[i+1:], ` '"`)
+	// Both operands must be numbers of at most nine digits. A subtraction counts only if its left operand has at least
+	// five.
 	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 ||
 		body[i] == '-' && len(left) < 5 {
 		return "", false

@@ -45,6 +45,7 @@ func (c *Checker) checkTraversal() Hit {
 	}
 	trimmedStart := strings.Index(c.lower, s[:1])
 	isFreeText := isNameIn(c.Name, freeTextParams)
+	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Colon != 0 && c.Place != Path {
 		if hasAnyPrefix(s, wrapperSchemes...) ||
 			strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
@@ -81,6 +82,8 @@ func (c *Checker) checkTraversal() Hit {
 		// There is no ".." segment, so only an absolute path to a system file counts.
 		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
 			s[0] == '.' || strings.HasPrefix(s, "web-inf")
+		// No space may precede the file's name. In a request path, the name must also come first, begin with "." or "w"
+		// (as .git and web-inf do), or follow a segment that begins with "@".
 		if systemFileAt >= 0 && absolute && !strings.Contains(clean[:systemFileAt], " ") &&
 			(c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@') {
 			return Hit{Form: formSystemFile, At: trimmedStart, Doubtful: isFreeText}

@@ -64,6 +64,7 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 			continue
 		}
 		for k, s := range codeSampleMarkup {
+			// A single backquote right after a word or a shell operator is a command substitution, not a code sample.
 			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) ||
 				s.open == "`" && (isWordByte(byteAt(low, i-1)) || oneOf(byteAt(low, i-1), ";|&'\"=")) {
 				continue
@@ -130,6 +131,8 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	if isNameIn(c.Name, freeTextParams) && before > 0 && h.Class != XSS {
 		return true
 	}
+	// It is prose if a sentence precedes the hit or surrounds it, or if a paragraph follows it in a text of several
+	// lines.
 	return before >= sentenceScore || before > 0 && before+after >= sentenceScore ||
 		after >= paragraphScore && h.At > 0 && newlines > 0
 }
@@ -141,6 +144,8 @@ func isAppended(prefix string) bool {
 	if isBlank(last) || last == ':' || strings.HasSuffix(prefix, "：") {
 		return false
 	}
+	// The prefix is a plain value if it ends in a non-ASCII character, or has neither sentence punctuation nor enough
+	// words for a clause.
 	return last >= 0x80 ||
 		!containsAny(prefix, ": ", "：", "，", ", ") && proseScore(prefix) < sentenceScore &&
 			(proseScore(prefix) == 0 || strings.Count(prefix, " ") < 6)

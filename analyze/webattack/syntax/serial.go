@@ -132,6 +132,7 @@ func (c *Checker) checkDeserialization() Hit {
 			return Hit{Form: formXMLObject, At: strings.LastIndexByte(s[:i], '<')}
 		}
 	}
+	// These are cheap tests for a YAML tag, a node-serialize function and a text pickle.
 	if containsAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
 		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
 			return Hit{Form: formCallOnLoad, At: i}
@@ -164,8 +165,8 @@ func indexPHPObject(s string) int {
 	return -1
 }
 
-// CheckTypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as @type
-// names the class, and false if an array element does.
+// CheckTypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as
+// @type names the class, and false if an array element does.
 func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false

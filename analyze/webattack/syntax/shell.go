@@ -109,6 +109,7 @@ func (c *Checker) findChainedCommand() Hit {
 		case b == ';' && endsEntity(s, i):
 			continue
 		case b == ';' || b == '|' || b == '&' || b == '`':
+		// Any other byte is no separator. A line feed is one only early in the value, with no space before it.
 		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
 			continue
 		}
@@ -155,6 +156,7 @@ func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	bare := strings.TrimSpace(call.rest) == ""
 	switch {
+	// Each empty case is a hit.
 	case isCommandParam(c.Name) &&
 		(call.hasCommandArgs || bare && (call.traits&distinctiveName != 0 || call.disguised || call.name == "id")):
 	case call.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
@@ -207,8 +209,10 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 		if call.name == "sleep" {
 			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
 		}
+	// The name is no ordinary word, or is disguised, and the command ends here. This is a sure hit.
 	case call.traits&distinctiveName != 0 && (commandEnds || separator != "|" && oneOf(rest[0], ";|&>")),
 		call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
+	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
 	case call.traits&needsNoArgument != 0 &&
 		(commandEnds ||
 			separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") &&
@@ -220,6 +224,7 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 		h.Doubtful = listed || strings.Count(prefix, separator) > 1 ||
 			separator == "&" && strings.Contains(prefix, "=") ||
 			c.Place == Header && call.name == "id" && strings.Contains(prefix, " ")
+	// echo or printf prints a scanner's marker after a short value without spaces.
 	case call.traits&takesAnyWord != 0 && len(rest) < len(call.rest) && len(prefix) < 40 &&
 		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
 	default:
@@ -249,6 +254,7 @@ func shellSpaceLen(s string) int {
 			i += max(5, strings.IndexByte(window(rest, 0, 12), '}')+1)
 		case strings.HasPrefix(rest, "$ifs"):
 			i += 4
+		// This is the empty $9 in $IFS$9.
 		case i > 0 && isDigit(byteAt(rest, 1)) && s[i-1] != ' ':
 			i += 2
 		default:
@@ -360,6 +366,8 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	// dotted means that the word ends like a file name or a domain.
 	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], isLetter)
 	switch {
+	// Options, paths and URLs are typical of any command. The later cases depend on the kind of argument that the
+	// program takes.
 	case byteAt(args, 0) == '-':
 		return isLetter(byteAt(args, 1)) || isDigit(byteAt(args, 1)) && s.traits&takesFile != 0 ||
 			byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))

@@ -27,6 +27,7 @@ func (c *Checker) checkSQL() Hit {
 	h := c.checkUnquotedSQL()
 	if c.Marks&Quote != 0 {
 		for _, quote := range []byte("'\"`") {
+			// Try a quote only while there is no sure hit. In \'' the second quote is the one that closes the string.
 			if i := strings.IndexByte(c.lower, quote); i >= 0 && (!h.found() || h.Doubtful) {
 				if byteAt(c.lower, i-1) == '\\' && byteAt(c.lower, i+1) == quote {
 					i++
@@ -105,11 +106,13 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 	case features&featureSubquery != 0 &&
 		(numericContext || first == '(' || features&featureCall != 0 && features&featureCompare != 0):
 		h.Form = formSubquery
+	// Server information counts after a numeric start, inside a comparison, or as a system variable next to a call.
 	case features&featureServerInfo != 0 &&
 		(numericContext && !lone || features&(featureCall|featureLogic) != 0 && features&featureCompare != 0 ||
 			features&featureCall != 0 && strings.Contains(c.lower, "@@")):
 		h.Form = formCondition
 	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
+	// A logical operator counts together with a comparison, a call, a truncating comment or a Boolean constant.
 	case numericContext && features&featureLogic != 0 &&
 		(features&(featureCompare|featureCall) != 0 ||
 			p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) ||
@@ -151,6 +154,8 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 		h.Form = formSubquery
 	// After a back quote, the weaker evidence below does not count.
 	case c.lower[quote] == '`':
+	// A logical operator counts together with a comparison, a call, server information, a truncating comment or a short
+	// constant.
 	case features&(featureLogic|featureSymbolicLogic) != 0 &&
 		(features&(featureCompare|featureCall|featureServerInfo) != 0 || truncated || p.constant && len(rest) <= 9):
 		h.Form = formCondition
@@ -163,6 +168,7 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) &&
 		!containsAny(lead, " ", "="):
 		h.Form = formCondition
+	// A truncating comment counts after a plain word, or after the value has closed a parenthesis and continued a list.
 	case truncated &&
 		(!containsAny(lead, " ", "=", "(", ":", "{", "[") ||
 			features&featureClosesParen != 0 && features&featureExtendsList != 0):

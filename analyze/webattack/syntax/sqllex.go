@@ -127,6 +127,7 @@ func (l *sqlLexer) next() {
 	l.pos = end
 }
 
+// stringEnd returns the index after the string that begins at i. A doubled quote does not end it.
 func (l *sqlLexer) stringEnd(i int) int {
 	s, quote := l.s, l.s[i]
 	for i++; i < len(s); i++ {

@@ -97,6 +97,7 @@ func (p *sqlParser) parseOperators() bool {
 			return true
 		}
 		p.next()
+		// MySQL's full-text search ends in IN BOOLEAN MODE.
 		if compare && p.accept("boolean") && p.accept("mode") {
 			continue
 		}
@@ -250,6 +251,7 @@ func (p *sqlParser) parseArguments() bool {
 		if !p.parseSubqueryOrList() {
 			return false
 		}
+		// Keywords may separate arguments, as in CAST(x AS t) or SUBSTRING(x FROM 1 FOR 2).
 		if p.accept("order") && p.text != "by" || !p.accept("as", "from", "for", "using", "separator", "by") {
 			break
 		}
@@ -439,6 +441,7 @@ func (p *sqlParser) parseStatement() bool {
 		ok = p.parseOperand() && p.accept("from", "open") && p.kind != tokenWord
 	}
 	if ok {
+		// The beginning is enough, so skip the rest of the text.
 		p.pos = len(p.s)
 		p.next()
 	}

@@ -92,11 +92,14 @@ func (c *Checker) checkXSS() Hit {
 func (c *Checker) checkXSSInProse(first Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
+	// A stealing script counts in a long text, if no prose follows it, or if "//" (as in a URL) is near.
 	if h.found() && (len(text) > 2000 || proseScore(text[h.At:]) == 0 || containsAny(window(text, h.At, 300), "//")) {
 		h.Class = XSS
 		return h
 	}
 	prefix := strings.TrimSpace(text[:first.At])
+	// The original hit counts in a short text without code samples if it is the first tag, no prose follows it, and no
+	// colon introduces it.
 	if text == c.lower && len(text) < 400 && byteAt(text, first.At) == '<' && proseScore(text[first.At:]) == 0 &&
 		!strings.Contains(prefix, "<") &&
 		!strings.HasSuffix(prefix, ":") && !strings.HasSuffix(prefix, "：") {
@@ -262,6 +265,8 @@ func parseScriptURL(url string) (script string, is bool) {
 					// VBScript's msgbox is the equivalent of alert, which is the marker that callers test for.
 					return "alert(", true
 				}
+				// The URL must run something, and must be neither void(0) nor a sentence that begins with "JavaScript:
+				// ".
 				return script, containsAny(script, "(", "`", "=") &&
 					(!strings.HasPrefix(script, "void") || len(script) > 10) &&
 					(byteAt(script, 0) != ' ' || proseScore(script) == 0)
