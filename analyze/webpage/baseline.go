@@ -65,13 +65,13 @@ type Baseline struct {
 // that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
 // current is nil, only the signs are evaluated and outlines are not compared.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
-	for _, s := range Gravest(signs, marksMax/4) {
+	for _, s := range MostSuspicious(signs, marksMax/4) {
 		switch {
-		case slices.Contains(b.Marks, s.Mark()):
+		case slices.Contains(b.Marks, s.Key()):
 		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common):
 			// The first check accepts inconclusive signs as normal for this page. Suspicious hidden links are the
 			// exception, because they may have been planted years ago.
-			b.learn(s)
+			b.rememberSign(s)
 		default:
 			alarms = append(alarms, s)
 		}
@@ -91,14 +91,14 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	return alarms
 }
 
-func (b *Baseline) learn(s Sign) {
-	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Mark())
+func (b *Baseline) rememberSign(s Sign) {
+	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Key())
 }
 
 // Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline
 // outline.
 func (b *Baseline) Accept(s Sign) {
-	b.learn(s)
+	b.rememberSign(s)
 	if s.Kind == Defaced {
 		b.Outline = nil
 	}

@@ -37,10 +37,10 @@ var benignWords = sync.OnceValue(func() (o benignLists) {
 	return o
 })
 
-// StandIn reports whether p is a placeholder that the owner or a server shows instead of the page, such as a notice of
+// DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a notice of
 // maintenance, a move or a closed site. It returns the text of the notice. An attacker can write "maintenance" too, so
 // every clause must be typical of notices, and the page must have no new external references.
-func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
+func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
 	current, previous := p.Outline(), b.Outline
 	if previous == nil {
@@ -65,14 +65,14 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 	for _, s := range l.Signs(home, p) {
 		// A notice may cover the window, and may load a script library or a visit counter from the same hosts as the
 		// website.
-		if !slices.Contains(b.Marks, s.Mark()) && s.Why != coverReason && (s.Weight > Common || s.Kind != Injected) {
+		if !slices.Contains(b.Marks, s.Key()) && s.Why != coverReason && (s.Weight > Common || s.Kind != Injected) {
 			return "", false
 		}
 	}
 	for _, r := range p.Refs {
 		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
-		if l.Foreign(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
-			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Mark()) {
+		if l.IsThirdParty(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
+			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key()) {
 			return "", false
 		}
 	}

@@ -54,8 +54,8 @@ func NewSign(kind Kind, weight Weight, reason, reasonZH, subject string) Sign {
 	}
 }
 
-// Mark returns a key that identifies the sign across checks of a page.
-func (s Sign) Mark() string { return string(s.Kind) + " " + s.Subject }
+// Key returns a key that identifies the sign across checks of a page.
+func (s Sign) Key() string { return string(s.Kind) + " " + s.Subject }
 
 const coverReason = "something lies over the whole page"
 
@@ -111,8 +111,8 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	}
 	switch {
 	case IsProgram(r.URL.Path) && (r.Use == Frame || r.Use == Redirect):
-		return Download(r.URL), true
-	case !l.Foreign(home, r.URL):
+		return DownloadSign(r.URL), true
+	case !l.IsThirdParty(home, r.URL):
 	case r.Use == Link && r.Hidden != "":
 		// A hidden link is Odd, or Sure if it contains a spam word.
 		weight := Odd + Weight(min(1, l.countMatches(normalizeText(r.Text+" "+host), l.Spam)))
@@ -137,8 +137,8 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	return Sign{}, false
 }
 
-// Download returns the sign for a program that is downloaded without a click.
-func Download(from *url.URL) Sign {
+// DownloadSign returns the sign for a program that is downloaded without a click.
+func DownloadSign(from *url.URL) Sign {
 	return NewSign(Trojan, Sure, "a program is downloaded unasked", "未经点击即下载可执行程序", from.Host+from.Path)
 }
 
@@ -192,15 +192,15 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 		// methods of location.
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
 			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
-		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.Foreign(home, to) {
+		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.IsThirdParty(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))
 		}
 	}
 	return signs
 }
 
-// Foreign reports whether to is outside both the registered domain of home and the trusted domains.
-func (l Lexicon) Foreign(home, to *url.URL) bool {
+// IsThirdParty reports whether to is outside both the registered domain of home and the trusted domains.
+func (l Lexicon) IsThirdParty(home, to *url.URL) bool {
 	host := "." + strings.ToLower(to.Hostname())
 	return registeredDomain(home) != registeredDomain(to) &&
 		!slices.ContainsFunc(l.Trusted, func(d string) bool { return strings.HasSuffix(host, "."+d) })
@@ -222,15 +222,15 @@ func registeredDomain(u *url.URL) string {
 	return host
 }
 
-// Gravest returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
-func Gravest(signs []Sign, maxPerKind int) (out []Sign) {
+// MostSuspicious returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
+func MostSuspicious(signs []Sign, maxPerKind int) (out []Sign) {
 	seen := map[string]bool{}
 	kinds := map[Kind]int{}
 	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int {
 		return int(b.Weight - a.Weight)
 	}) {
-		if !seen[s.Mark()] && kinds[s.Kind] < maxPerKind {
-			seen[s.Mark()] = true
+		if !seen[s.Key()] && kinds[s.Kind] < maxPerKind {
+			seen[s.Key()] = true
 			kinds[s.Kind]++
 			out = append(out, s)
 		}

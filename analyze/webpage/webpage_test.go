@@ -138,7 +138,7 @@ func TestStandIns(t *testing.T) {
 		var b Baseline
 		judge(t, &b, frame)
 		p, err := Parse(site(), source)
-		if _, got := b.StandIn(Builtin(), site(), p); err != nil || got != want {
+		if _, got := b.DetectPlaceholder(Builtin(), site(), p); err != nil || got != want {
 			t.Errorf("%s: %v, %v", source, got, err)
 		}
 	}

@@ -56,14 +56,14 @@ func (mo *monitor) updateFindings(
 	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
 ) (changed bool) {
 	const maxPerKind = 10
-	signs = webpage.Gravest(checks.Mask(signs), maxPerKind)
+	signs = webpage.MostSuspicious(checks.Mask(signs), maxPerKind)
 	before := mo.Findings
 	newSigns := map[webpage.Kind][]webpage.Sign{}
 	mo.Findings = slices.DeleteFunc(slices.Clone(before), func(f Finding) bool { return f.Check == checkType })
 	for _, s := range signs {
 		f := Finding{Sign: s, ID: docstore.NewID(), Check: checkType, Since: time.Now()}
 		// A sign that was already a finding keeps its ID and start time.
-		if i := slices.IndexFunc(before, func(f Finding) bool { return f.Mark() == s.Mark() }); i >= 0 {
+		if i := slices.IndexFunc(before, func(f Finding) bool { return f.Key() == s.Key() }); i >= 0 {
 			f.ID = before[i].ID
 			f.Since = before[i].Since
 		} else {

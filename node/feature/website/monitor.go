@@ -215,7 +215,7 @@ func (mo *monitor) detectPlaceholder(
 	if v.Outline == nil {
 		return "", false
 	}
-	notice, ok = b.StandIn(check.Lexicon, check.Client.Site, v.Page)
+	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Site, v.Page)
 	if ok {
 		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
 			return s.Weight == webpage.Common

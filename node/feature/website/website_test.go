@@ -315,7 +315,7 @@ func TestJudgeInTheBrowser(t *testing.T) {
 	check(t, err)
 	var marks []string
 	for _, sign := range j.Signs {
-		marks = append(marks, sign.Mark())
+		marks = append(marks, sign.Key())
 	}
 	for _, want := range []string{
 		"hidden-link white.example",

@@ -53,7 +53,7 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	}
 	// Keep up to ten signs (indications of a problem) of each kind, the most serious first. The first decides the
 	// verdict.
-	result.Signs = Mask(webpage.Gravest(view.Signs, 10))
+	result.Signs = Mask(webpage.MostSuspicious(view.Signs, 10))
 	switch {
 	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Sure:
 		result.Verdict = "harmful"

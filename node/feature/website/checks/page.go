@@ -50,7 +50,7 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	}
 	defer c.Parsers.release()
 	if browser.IsProgram(a) {
-		v.Signs = append(v.Signs, webpage.Download(a.URL))
+		v.Signs = append(v.Signs, webpage.DownloadSign(a.URL))
 	} else if !errors.Is(a.Err, fetch.ErrTooLarge) {
 		v.parse(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
@@ -113,7 +113,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 		switch to, resolveErr := webpage.Resolve(c.Client.Site, step.URL); {
 		case resolveErr != nil:
 		case step.Program:
-			v.Signs = append(v.Signs, webpage.Download(to))
+			v.Signs = append(v.Signs, webpage.DownloadSign(to))
 		case step.Type == browser.Navigation:
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to})
 			status = cmp.Or(step.Status, status)

@@ -19,7 +19,7 @@ import (
 func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
-		shown[s.Mark()] = true
+		shown[s.Key()] = true
 	}
 	for _, persona := range []struct {
 		who, whoZH string
@@ -56,7 +56,7 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 				"there are links to other domains", "多出外链", strings.Join(more, " ")))
 		}
 		for _, s := range other.Signs {
-			if !shown[s.Mark()] {
+			if !shown[s.Key()] {
 				// Content that is hidden from ordinary visitors is more suspicious.
 				s.Weight = min(s.Weight+1, webpage.Sure)
 				s.Why = s.Why + ", only for " + persona.who
@@ -74,7 +74,7 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 func (c Checker) moreLinks(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
-			if r.Use == webpage.Link && c.Lexicon.Foreign(c.Client.Site, r.URL) {
+			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Site, r.URL) {
 				list = append(list, r.URL.Host)
 			}
 		}

@@ -239,7 +239,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	for _, f := range s.Findings {
 		signs = append(signs, f.Sign)
 	}
-	lines = append(lines, signLines(e, webpage.Gravest(signs, len(signs)))...)
+	lines = append(lines, signLines(e, webpage.MostSuspicious(signs, len(signs)))...)
 	for _, file := range s.Unread {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
 	}
