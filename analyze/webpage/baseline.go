@@ -17,8 +17,9 @@ const (
 
 // Outline holds the features by which two versions of a page are compared.
 type Outline struct {
-	Title   string   `json:"title,omitempty"`
-	Lines   []string `json:"lines,omitempty"`
+	Title string   `json:"title,omitempty"`
+	Lines []string `json:"lines,omitempty"`
+	// Shape is the sorted set of hashes that describes the page's element structure.
 	Shape   []uint32 `json:"shape,omitempty"`
 	Picture Grid     `json:"picture,omitempty"`
 }
@@ -40,6 +41,7 @@ func (p *Page) Outline() *Outline {
 // Digest returns a checksum of the page that ignores volatile content such as clocks and counters.
 func (p *Page) Digest() uint32 {
 	var all strings.Builder
+	// Unseen is the hidden text, and Covers lists the elements that cover the whole window.
 	fmt.Fprint(&all, p.Title, p.Lines, p.Unseen, p.Covers, p.Code, p.Styles)
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
@@ -58,13 +60,14 @@ func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // keys (Sign.Mark) of the known signs, oldest first
+	Marks   []string `json:"marks,omitempty"` // keys (Sign.Key) of the known signs, oldest first
 }
 
 // Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. A sign is one indication
 // that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
 // current is nil, only the signs are evaluated and outlines are not compared.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
+	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion.
 	for _, s := range MostSuspicious(signs, marksMax/4) {
 		switch {
 		case slices.Contains(b.Marks, s.Key()):

@@ -37,9 +37,9 @@ var benignWords = sync.OnceValue(func() (o benignLists) {
 	return o
 })
 
-// DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a notice of
-// maintenance, a move or a closed site. It returns the text of the notice. An attacker can write "maintenance" too, so
-// every clause must be typical of notices, and the page must have no new external references.
+// DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a
+// notice of maintenance, a move or a closed site. It returns the text of the notice. An attacker can write
+// "maintenance" too, so every clause must be typical of notices, and the page must have no new external references.
 func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
 	current, previous := p.Outline(), b.Outline
@@ -71,6 +71,8 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 	}
 	for _, r := range p.Refs {
 		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
+		// A third-party reference rules out a placeholder, unless it is an old link, a well-known domain, a style
+		// sheet, or a host that the baseline already knows.
 		if l.IsThirdParty(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
 			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key()) {
 			return "", false

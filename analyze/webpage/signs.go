@@ -90,6 +90,7 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 	} {
 		for _, line := range part.lines {
 			folded := normalizeText(line)
+			// Boasts are phrases that intruders leave on a page.
 			if n := l.countMatches(folded, l.Boasts); n > 1 || n == 1 && len(line) < maxSloganBytes {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
 			} else if l.countMatches(folded, l.Spam) >= part.minSpamWords {
