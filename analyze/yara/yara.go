@@ -153,6 +153,7 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *fil
 	if len(m.Tags) > 0 {
 		a.Metadata["tags"] = m.Tags
 	}
+	// Say so if only a part of the file was scanned: its data was truncated (Cut), or it was not received completely.
 	if scanned.Cut() || scanned.State != file.Closed {
 		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(scanned.Data), scanned.Size)}
 	}
