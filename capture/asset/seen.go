@@ -51,13 +51,13 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	s.mu.RLock()
 	known := s.addresses[a]
 	// The last sighting is updated at most once an hour, so that most calls need only the read lock.
-	fresh := known != nil && now-known.last < int64(time.Hour)
+	seenRecently := known != nil && now-known.last < int64(time.Hour)
 	var first int64
 	if known != nil {
 		first = known.first
 	}
 	s.mu.RUnlock()
-	if !fresh {
+	if !seenRecently {
 		first = s.record(a, now)
 	}
 	if first == 0 || first-s.startedAt < int64(Young) || now-first >= int64(Young) {
