@@ -60,6 +60,8 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	if !seenRecently {
 		first = s.record(a, now)
 	}
+	// The address is not new if the table is full, if it appeared during the learning period, or if it has been known
+	// for too long.
 	if first == 0 || first-s.startedAt < int64(Young) || now-first >= int64(Young) {
 		return time.Time{}
 	}
