@@ -206,8 +206,8 @@ func (a *Account) unlink() {
 	a.class = 0
 }
 
-// Settle brings the worker back within its share. It must be called between packets, when no held data is in use.
-func (s *Share) Settle() {
+// EnforceLimit brings the worker back within its share. It must be called between packets, when no held data is in use.
+func (s *Share) EnforceLimit() {
 	s.stats.Peak = max(s.stats.Peak, s.held)
 	if s.held*max(s.budget.workers.Load(), 1) <= s.budget.total { // avoids the division in limit for each packet
 		return

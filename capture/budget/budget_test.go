@@ -24,7 +24,7 @@ func open(s *Share, step, held int) *hoard {
 func TestTheGreatestGivesWayFirst(t *testing.T) {
 	s := New(1000).Join()
 	small, large, equal := open(s, 50, 100), open(s, 300, 600), open(s, 300, 600)
-	s.Settle()
+	s.EnforceLimit()
 	if small.Held() != 100 || large.Held() != 300 || equal.Held() != 300 {
 		t.Fatalf("held %d, %d, %d; want 100, 300, 300", small.Held(), large.Held(), equal.Held())
 	}
@@ -32,7 +32,7 @@ func TestTheGreatestGivesWayFirst(t *testing.T) {
 	if st.Total() != 700 || st.Peak != 1300 || st.Times != 2 || st.Bytes != 600 {
 		t.Fatalf("counters %+v", st)
 	}
-	s.Settle()
+	s.EnforceLimit()
 	if large.asked+equal.asked != 2 {
 		t.Fatal("an account was asked although there was room")
 	}
@@ -41,13 +41,13 @@ func TestTheGreatestGivesWayFirst(t *testing.T) {
 func TestOneThatGivesNothingIsPassedOver(t *testing.T) {
 	s := New(1000).Join()
 	stubborn, other := open(s, 0, 900), open(s, 100, 400)
-	s.Settle()
+	s.EnforceLimit()
 	if stubborn.asked != 1 || other.Held() != 0 {
 		t.Fatalf("asked %d times, the other holds %d", stubborn.asked, other.Held())
 	}
 	stubborn.step = 500
 	stubborn.Take(Files, 200) // it has changed its size: it is asked again
-	s.Settle()
+	s.EnforceLimit()
 	if stubborn.asked == 1 || s.Stats().Total() > 1000 {
 		t.Fatalf("asked %d times, %d held", stubborn.asked, s.Stats().Total())
 	}

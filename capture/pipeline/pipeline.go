@@ -137,7 +137,7 @@ func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	p.Number = pi.packetNumber
 	p.Sound = f.Sound
 	pi.processPacket(p, 0)
-	pi.share.Settle()
+	pi.share.EnforceLimit()
 	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {
 		pi.lastPublished = f.Time
 		pi.publish()
