@@ -129,6 +129,7 @@ func (s *Share) limit() int64 { return s.budget.total / max(s.budget.workers.Loa
 // Stats returns the counters.
 func (s *Share) Stats() Stats {
 	st := s.stats
+	// Most is the share's limit, which changes as workers join and leave.
 	st.Most = s.limit()
 	return st
 }
@@ -213,6 +214,7 @@ func (s *Share) EnforceLimit() {
 		return
 	}
 	limit := s.limit()
+	// Free memory down to seven eighths of the limit, starting with the largest accounts.
 	for s.held > limit-limit/8 {
 		a := s.largestAccount()
 		if a == nil {
