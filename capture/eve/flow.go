@@ -104,20 +104,20 @@ var flagNames = [...]struct {
 }
 
 func appendTCP(b []byte, f *flow.Flow) []byte {
-	ts := f.TCPFlags[flow.ToServer]
-	tc := f.TCPFlags[flow.ToClient]
+	toServer := f.TCPFlags[flow.ToServer]
+	toClient := f.TCPFlags[flow.ToClient]
 	if f.TCP == nil || f.TCP.State == 0 { // Suricata writes no flags for an untracked session
-		ts, tc = 0, 0
+		toServer, toClient = 0, 0
 	}
 	b = append(b, `,"tcp":{"tcp_flags":"`...)
-	b = appendHexByte(b, ts|tc)
+	b = appendHexByte(b, toServer|toClient)
 	b = append(b, `","tcp_flags_ts":"`...)
-	b = appendHexByte(b, ts)
+	b = appendHexByte(b, toServer)
 	b = append(b, `","tcp_flags_tc":"`...)
-	b = appendHexByte(b, tc)
+	b = appendHexByte(b, toClient)
 	b = append(b, '"')
 	for _, x := range flagNames {
-		if (ts|tc)&x.bit != 0 {
+		if (toServer|toClient)&x.bit != 0 {
 			b = appendBool(b, x.name, true)
 		}
 	}

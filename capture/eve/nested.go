@@ -115,10 +115,10 @@ func defaultPath(name, protocol, eventType string) string {
 
 // appendMembers appends the entries that are not yet done, using their paths from offset at. Entries that share the
 // next path component become one object.
-func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
+func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
 	for i := range list {
 		if e := &list[i]; !e.done {
-			b = n.appendMember(b, list[i:], e, at)
+			b = n.appendMember(b, list[i:], e, offset)
 		}
 	}
 	return b
@@ -126,8 +126,8 @@ func (n *nester) appendMembers(b []byte, list []entry, at int) []byte {
 
 // appendMember appends e and the entries of list that share its path component at offset at. A component that ends in
 // "!" writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
-func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
-	head, _, nested := strings.Cut(e.path[at:], ".")
+func (n *nester) appendMember(b []byte, list []entry, e *entry, offset int) []byte {
+	head, _, nested := strings.Cut(e.path[offset:], ".")
 	if !nested {
 		e.done = true
 		if key, firstOnly := strings.CutSuffix(head, "!"); firstOnly {
@@ -135,7 +135,7 @@ func (n *nester) appendMember(b []byte, list []entry, e *entry, at int) []byte {
 		}
 		return n.appendValues(appendKey(b, head), e.list)
 	}
-	prefix := e.path[:at+len(head)+1]
+	prefix := e.path[:offset+len(head)+1]
 	if key, rows := strings.CutSuffix(head, "[]"); rows {
 		return n.appendRows(appendKey(b, key), list, prefix)
 	}
