@@ -112,7 +112,8 @@ func appendVLANs(b []byte, ids []uint16) []byte {
 	return append(b, ']')
 }
 
-// packetSource returns Suricata's pkt_src value for a packet.
+// packetSource returns Suricata's pkt_src value for a packet. A Pseudo packet is generated when a flow ends, and a
+// Rebuilt one was reassembled from IP fragments.
 func packetSource(p *packet.Packet) string {
 	switch {
 	case p.Pseudo:

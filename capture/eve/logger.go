@@ -140,6 +140,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	}
 	for _, tx := range list {
 		base := tx.Base()
+		// Skip a transaction that has only one direction, has no changes left to inspect, or is not complete.
 		if base.OneSide || !base.Pending() || !tx.Complete(flow.ToServer) || !tx.Complete(flow.ToClient) {
 			continue
 		}
@@ -197,6 +198,7 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ended)
 		l.ended = l.ended[:0]
 	}
+	// Write a decode record if the packet is invalid or has decoder or stream events.
 	if l.logDecode && !p.Pseudo &&
 		(p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
 		l.writeDecode(p, f, dir)

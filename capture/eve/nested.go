@@ -113,7 +113,7 @@ func defaultPath(name, protocol, eventType string) string {
 	return name
 }
 
-// appendMembers appends the entries that are not yet done, using their paths from offset at. Entries that share the
+// appendMembers appends the entries that are not yet done, using their paths from offset on. Entries that share the
 // next path component become one object.
 func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
 	for i := range list {
@@ -124,8 +124,8 @@ func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
 	return b
 }
 
-// appendMember appends e and the entries of list that share its path component at offset at. A component that ends in
-// "!" writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
+// appendMember appends e and the entries of list that share its path component at offset. A component that ends in "!"
+// writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
 func (n *nester) appendMember(b []byte, list []entry, e *entry, offset int) []byte {
 	head, _, nested := strings.Cut(e.path[offset:], ".")
 	if !nested {
