@@ -120,7 +120,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 }
 
 // isOriginalField reports whether a field came with the event. Keywords do not match fields that this program added.
-func isOriginalField(e *event.Event, f *event.Field) bool { return !event.Ours(e.NameOf(f)) }
+func isOriginalField(e *event.Event, f *event.Field) bool { return !event.IsReserved(e.NameOf(f)) }
 
 func (ev *Evaluator) link(s slot, field int32) {
 	ev.links = append(ev.links, link{field, ev.heads[s]})

@@ -236,8 +236,8 @@ func (e *Event) Strs(name Name, v []string) {
 	}
 }
 
-// Further appends a string to the most recently added field, which becomes a list.
-func (e *Event) Further(v string) {
+// AppendListItem appends a string to the most recently added field, which becomes a list.
+func (e *Event) AppendListItem(v string) {
 	last := &e.fields[len(e.fields)-1]
 	if last.position == scalar {
 		last.position = listFirst
@@ -276,11 +276,11 @@ func (e *Event) Remove(name Name) {
 	e.fields = kept
 }
 
-// Disown removes the reserved fields (see [Ours]) from an event that an untrusted sender wrote. It keeps TimeClaimed.
-func (e *Event) Disown() {
+// RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It keeps TimeClaimed.
+func (e *Event) RemoveReservedFields() {
 	kept := e.fields[:0]
 	for i := range e.fields {
-		if f := &e.fields[i]; f.name == TimeClaimed || !Ours(e.NameOf(f)) {
+		if f := &e.fields[i]; f.name == TimeClaimed || !IsReserved(e.NameOf(f)) {
 			kept = append(kept, *f)
 		}
 	}

@@ -78,9 +78,9 @@ func (n Name) Secret() Secret {
 	return secrets[n]
 }
 
-// Ours reports whether name is reserved for Fengsui, that is, begins with "fengsui.". Such fields describe an event's
+// IsReserved reports whether name is reserved for Fengsui, that is, begins with "fengsui.". Such fields describe an event's
 // source and type.
-func Ours(name string) bool {
+func IsReserved(name string) bool {
 	const prefix = "fengsui."
 	return len(name) >= len(prefix) && name[:len(prefix)] == prefix
 }

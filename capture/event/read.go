@@ -23,8 +23,8 @@ func (f *Field) Type() Type { return f.typ }
 // InList reports whether the value is an item of a list.
 func (f *Field) InList() bool { return f.position != scalar }
 
-// Begins reports whether the value is a scalar or the first item of a list.
-func (f *Field) Begins() bool { return f.position != listNext }
+// StartsValue reports whether the value is a scalar or the first item of a list.
+func (f *Field) StartsValue() bool { return f.position != listNext }
 
 // Number returns the stored form of a number, boolean or time (microseconds since 1970).
 func (f *Field) Number() uint64 { return f.word }

@@ -169,7 +169,7 @@ func (r *Reader) loadMembers(doc []byte) {
 	if r.object.Object(l, doc) != nil {
 		return // not expected: doc has already been parsed
 	}
-	l.Disown()
+	l.RemoveReservedFields()
 	l.Str(event.EventProvider, l.Kind)
 	if l.Severity != event.SeverityNone {
 		l.Str(event.EventSeverityName, strconv.Itoa(int(l.Severity)))

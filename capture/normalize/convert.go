@@ -164,7 +164,7 @@ func putCVEs(ps *parseState, name event.Name, v []byte) bool {
 		if id := unsafeString(ps.scratch[start:]); found == 0 {
 			e.Strs(name, []string{id})
 		} else {
-			e.Further(id)
+			e.AppendListItem(id)
 		}
 		found, v = found+1, rest
 	}

@@ -39,7 +39,7 @@ func fields(r *Reader, line string, hints Hints) string {
 	var b strings.Builder
 	list := e.Fields()
 	for i := range list {
-		if list[i].Begins() {
+		if list[i].StartsValue() {
 			b.WriteString(" " + e.NameOf(&list[i]) + "=")
 		} else {
 			b.WriteByte('|')

@@ -434,7 +434,7 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 		}
 		ps.scratch = append(ps.scratch, path...)
 		text := unsafeString(ps.scratch[start:])
-		if event.Ours(text) { // reserved for this program; a sender must not be able to forge it
+		if event.IsReserved(text) { // reserved for this program; a sender must not be able to forge it
 			return
 		}
 		name = ps.event.Name(text)

@@ -122,7 +122,7 @@ func (s *winEventStep) parseXML(ps *parseState, e *event.Event, from span) bool 
 // copyWindowsFields copies the parsed Windows event into the output event.
 func (ps *parseState) copyWindowsFields() {
 	from, e := &ps.windows.event, ps.event
-	from.Disown()
+	from.RemoveReservedFields()
 	if from.Time != 0 {
 		e.Time = from.Time
 	}
@@ -131,8 +131,8 @@ func (ps *parseState) copyWindowsFields() {
 		f := &list[i]
 		name := e.Name(from.NameOf(f))
 		switch {
-		case !f.Begins():
-			e.Further(string(from.AppendValue(nil, f)))
+		case !f.StartsValue():
+			e.AppendListItem(string(from.AppendValue(nil, f)))
 		case f.Type() == event.TypeUint:
 			e.Uint(name, f.Number())
 		case f.Type() == event.TypeIP:

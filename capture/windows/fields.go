@@ -38,7 +38,7 @@ func Data(e *event.Event, key, value string) {
 	}
 	name := dataName(key)
 	if f := e.Fields(); len(f) > 0 && e.NameOf(&f[len(f)-1]) == name {
-		e.Further(value)
+		e.AppendListItem(value)
 		return
 	}
 	addValue(e, e.Name(name), value)

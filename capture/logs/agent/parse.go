@@ -89,7 +89,7 @@ func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender)
 	e.Ingest = 0
 	file := e.Text(event.Sender)
 	raw := e.Text(event.Raw)
-	e.Disown()
+	e.RemoveReservedFields()
 	e.Str(event.Sender, file)
 	e.Str(event.Raw, raw)
 	e.Remove(event.HostName) // an agent may not claim another host's name

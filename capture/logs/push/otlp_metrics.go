@@ -149,7 +149,7 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 		addAttributes(e, path, resource[i:i+1], 0)
 	}
 	// Remove the fields under "fengsui.", which only the node may set.
-	e.Disown()
+	e.RemoveReservedFields()
 	return nil
 }
 

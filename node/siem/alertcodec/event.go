@@ -46,7 +46,7 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 			e.Uint(event.AlertEvents, n)
 		} else {
 			// Further adds another value to the preceding field, which makes it a list.
-			e.Further(strconv.FormatUint(n, 10))
+			e.AppendListItem(strconv.FormatUint(n, 10))
 		}
 	}
 	ends := []struct {
