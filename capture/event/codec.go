@@ -26,6 +26,7 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 		b.Event(i, &e)
 		kinds.indexOf(e.Kind)
 		for j := range e.fields {
+			// The customName bit marks a name that is not in the dictionary.
 			if e.fields[j].name&customName == 0 {
 				fields.indexOfName(e.fields[j].name)
 			} else {
@@ -56,6 +57,7 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 			switch {
 			case f.typ == TypeText || f.typ == TypeIP && f.size == 16:
 				dst = binary.AppendUvarint(dst, uint64(f.size))
+				// For these types, word is an offset into e.text.
 				dst = append(dst, e.text[f.word:][:f.size]...)
 			case f.typ == TypeIP:
 				dst = binary.AppendUvarint(dst, 4)
@@ -170,6 +172,7 @@ func (d *decoder) longUvarint() uint64 {
 
 func (d *decoder) varint() int64 {
 	v := d.uvarint()
+	// Undo the zigzag encoding.
 	return int64(v>>1) ^ -int64(v&1)
 }
 

@@ -119,6 +119,7 @@ func (e *Event) Name(text string) Name {
 	if len(text) > customNameMax {
 		text = text[:customNameMax]
 	}
+	// A custom Name is a flag bit plus the offset in e.text of the length-prefixed name.
 	n := customName | Name(len(e.text))
 	e.text = append(append(e.text, byte(len(text))), text...)
 	return n

@@ -34,6 +34,7 @@ func (e *Event) NameOf(f *Field) string {
 	if f.name&customName == 0 {
 		return f.name.String()
 	}
+	// A name that is not in the dictionary is stored in e.text at this offset, after a length byte.
 	at := int(f.name &^ customName)
 	return unsafeString(e.text[at+1:][:e.text[at]])
 }
