@@ -169,17 +169,17 @@ Each event also has `+"`@timestamp`"+` (when it happened), `+"`event.dataset`"+`
 |---|---|---|
 `)
 	for _, f := range list {
-		kind, means := f.Type, f.Means
+		kind, description := f.Type, f.Means
 		if f.List {
 			kind += ", list"
 		}
 		if f.Secret != "" {
-			means = strings.TrimSpace(means + " (secret: " + f.Secret + ")")
+			description = strings.TrimSpace(description + " (secret: " + f.Secret + ")")
 		}
 		if f.Alias != "" {
-			means = strings.TrimSpace(means + " (Windows and Sigma: " + f.Alias + ")")
+			description = strings.TrimSpace(description + " (Windows and Sigma: " + f.Alias + ")")
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", f.name, kind, strings.ReplaceAll(means, "|", "\\|"))
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", f.name, kind, strings.ReplaceAll(description, "|", "\\|"))
 	}
 	return b.String()
 }
