@@ -97,6 +97,7 @@ func generateCode(list []field) ([]byte, error) {
 	seen := map[string]string{}
 	for _, f := range list {
 		c := constantName(f.name)
+		// Both the constant name and the alias, if there is one, must be unique.
 		for _, key := range []string{c, "alias " + f.Alias} {
 			if other, ok := seen[key]; ok && key != "alias " {
 				return nil, fmt.Errorf("%s and %s would both be %s", other, f.name, key)
