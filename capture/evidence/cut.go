@@ -29,10 +29,10 @@ type cut struct {
 	bytes   int
 	full    bool
 
-	draft        bool      // the alert may still turn out to be a repeat
-	long         bool      // counts against the quota of open cuts
-	earlyWriteAt time.Time // packet time of the first write; zero means only at the end
-	saved        bool      // unchanged since the early write
+	draft           bool      // the alert may still turn out to be a repeat
+	waitsForPackets bool      // counts against the quota of open cuts
+	earlyWriteAt    time.Time // packet time of the first write; zero means only at the end
+	saved           bool      // unchanged since the early write
 }
 
 type iface struct {

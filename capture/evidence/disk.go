@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// write creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed to
+// writeFile creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed to
 // investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
 // because the file is written all at once.
-func (s *Store) write(j *job, flush bool) error {
+func (s *Store) writeFile(j *job, flush bool) error {
 	name := Name(j.id)
 	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
 	if err != nil {

@@ -431,8 +431,8 @@ func TestADraftTakesAFileOnlyWhenItIsKept(t *testing.T) {
 			t.Errorf("%q, %v", data, err)
 		}
 	}
-	if st := b.bounded(); st.Files != 2 || st.Cuts != 2 || b.rec.count != 0 || len(b.rec.open) != 0 {
-		t.Errorf("%+v, %d open", st, b.rec.count)
+	if st := b.bounded(); st.Files != 2 || st.Cuts != 2 || b.rec.openCount != 0 || len(b.rec.open) != 0 {
+		t.Errorf("%+v, %d open", st, b.rec.openCount)
 	}
 }
 

@@ -82,7 +82,7 @@ type Recorder struct {
 	store        *Store
 	ring         *ring
 	open         map[uint64][]*cut // by flow
-	count        int               // number of open cuts
+	openCount    int               // number of open cuts
 	nextDeadline time.Time         // earliest end or early write of an open cut
 	longQuota    quota             // open cuts other than drafts
 
@@ -98,7 +98,7 @@ type recorderStats struct {
 
 // Frame records the next frame. Call it before the pipeline processes the frame.
 func (r *Recorder) Frame(f *source.Frame) {
-	if r.count > 0 && !f.Time.Before(r.nextDeadline) {
+	if r.openCount > 0 && !f.Time.Before(r.nextDeadline) {
 		r.expire(f.Time)
 	}
 	if len(f.Data) == 0 {
@@ -131,7 +131,7 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 
 // assignFrame assigns a frame to a flow and adds it to the flow's open cuts.
 func (r *Recorder) assignFrame(e *entry, flowID uint64) {
-	if !r.ring.claim(e, flowID) || r.count == 0 {
+	if !r.ring.claim(e, flowID) || r.openCount == 0 {
 		return
 	}
 	for _, c := range r.open[flowID] {
@@ -183,7 +183,7 @@ func (r *Recorder) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto
 // FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An alert that a later inspector raises in FlowEnd
 // gets the earlier packets, and its cut ends by timeout.
 func (r *Recorder) FlowEnd(f *flow.Flow) {
-	if r.count == 0 {
+	if r.openCount == 0 {
 		return
 	}
 	r.finishFlow(f.ID)
@@ -205,9 +205,9 @@ func (r *Recorder) Cut(req Request) string {
 // Draft is a cut that gets a file only if Keep is called. The caller must limit the number of drafts, and call Keep or
 // Discard before the recorder is closed.
 type Draft struct {
-	r *Recorder
-	c *cut
-	q Request
+	recorder *Recorder
+	cut      *cut
+	req      Request
 }
 
 // Draft is like Cut, for an alert that may turn out not to need a file.
@@ -215,10 +215,10 @@ func (r *Recorder) Draft(req Request) *Draft { return &Draft{r, r.startCut(&req)
 
 // Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
-	name := d.r.join(&d.q)
+	name := d.recorder.join(&d.req)
 	if name == "" {
-		if long, ok := d.r.admit(&d.q); ok {
-			return d.r.commitDraft(d.c, &d.q, long)
+		if long, ok := d.recorder.admit(&d.req); ok {
+			return d.recorder.commitDraft(d.cut, &d.req, long)
 		}
 	}
 	d.Discard()
@@ -227,8 +227,8 @@ func (d *Draft) Keep() string {
 
 // Discard drops the packets.
 func (d *Draft) Discard() {
-	d.c.full = true
-	d.r.sweep(d.q.FlowID)
+	d.cut.full = true
+	d.recorder.sweep(d.req.FlowID)
 }
 
 // join adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
@@ -289,8 +289,8 @@ func (r *Recorder) startCut(req *Request) *cut {
 	}
 	if !c.full {
 		r.open[req.FlowID] = append(r.open[req.FlowID], c)
-		r.count++
-		if r.count == 1 || c.end.Before(r.nextDeadline) {
+		r.openCount++
+		if r.openCount == 1 || c.end.Before(r.nextDeadline) {
 			r.nextDeadline = c.end
 		}
 	}
@@ -308,7 +308,7 @@ func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
 		c.full = true
 		r.sweep(req.FlowID)
 	default:
-		c.long = true
+		c.waitsForPackets = true
 		r.longQuota.add(c.file.origin, 1)
 		if req.Early {
 			c.earlyWriteAt = req.Time.Add(earlyWriteDelay)
@@ -322,7 +322,7 @@ func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
 
 // finish queues a cut for writing, unless it is a draft or is unchanged since its early write.
 func (r *Recorder) finish(c *cut) {
-	if c.long {
+	if c.waitsForPackets {
 		r.longQuota.add(c.file.origin, -1)
 	}
 	if !c.draft && !c.saved {
@@ -344,7 +344,7 @@ func (r *Recorder) sweep(flowID uint64) {
 	remaining := list[:0]
 	for _, c := range list {
 		if c.full {
-			r.count--
+			r.openCount--
 			r.finish(c)
 		} else {
 			remaining = append(remaining, c)

@@ -349,7 +349,7 @@ func (s *Store) run() {
 
 // writeJob writes a file and updates the counters. s.dirMu must be held.
 func (s *Store) writeJob(j job, flush bool) {
-	err := s.write(&j, flush)
+	err := s.writeFile(&j, flush)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.pending, j.id)
