@@ -27,7 +27,8 @@ type cut struct {
 	blocks  []byte // packet blocks
 	packets int
 	bytes   int
-	full    bool
+	// full means that the cut accepts no more packets.
+	full bool
 
 	draft           bool      // the alert may still turn out to be a repeat
 	waitsForPackets bool      // counts against the quota of open cuts

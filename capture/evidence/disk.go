@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// writeFile creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed to
-// investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
+// writeFile creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed
+// to investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
 // because the file is written all at once.
 func (s *Store) writeFile(j *job, flush bool) error {
 	name := Name(j.id)
@@ -115,6 +115,7 @@ func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
 	if _, valid := parseName(name); !valid {
 		return false
 	}
+	// Keep it only if it is encrypted, no complete file exists, and its first byte can be decrypted.
 	if _, err := os.Stat(s.filePath(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
 		if f, err := os.Open(path); err == nil {
 			r, err := s.cfg.Vault.Unseal(f, name)

@@ -156,6 +156,8 @@ func (r *ranking) cost(i int32) int64 { return max(r.files[i].bytes(), r.minCost
 // levelIndex returns the level of file i, counted from Low, which is 0.
 func (r *ranking) levelIndex(i int32) uint8 { return uint8(Low - r.files[i].level.effective()) }
 
+// assignRoles sets each file's role and initial rank, from the triage state of its alert group and its position in that
+// group.
 func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	for i, f := range r.files {
 		s, seen := r.groups[f.group]
@@ -237,6 +239,7 @@ func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	}
 	for _, i := range r.order {
 		h := holderOf(r.files[i].origin)
+		// The shift multiplies the share by 2 at High and by 4 at Critical.
 		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && eligible(i) {
 			uses[h] = use{u.cost - r.cost(i), u.files - 1}
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood

@@ -115,7 +115,8 @@ type Store struct {
 	dirMu     sync.Mutex // held while the directory is changed; taken before mu
 	index     index
 	decisions Decisions
-	budget    protectedBudget
+	// budget tracks the space of the protected files, which are evicted only if the limits are lowered.
+	budget protectedBudget
 
 	mu        sync.Mutex
 	changed   sync.Cond // signals changes of queue, writing and closed
@@ -272,6 +273,7 @@ func (s *Store) queueCost(j job) int64 {
 func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// An early write below Critical is also dropped once the queue is a quarter full.
 	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) ||
 		j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
 		if !j.early {

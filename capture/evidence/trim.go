@@ -83,6 +83,7 @@ func (s *Store) trim() {
 	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
 	// has failed.
 	filesToFree, bytesToFree := s.excess(true)
+	// Free some more than necessary, so that the next files need no eviction.
 	filesToFree = filesToFree + s.cfg.FilesMax/slackParts
 	bytesToFree = bytesToFree + s.cfg.BytesMax/slackParts
 	overFiles, overBytes := s.excess(false)
