@@ -116,7 +116,7 @@ var fileHashes = [...]string{"md5", "sha1", "sha256", "sm3"}
 // appendFileMembers appends the members of a file's object.
 func appendFileMembers(b []byte, tx proto.Transaction, carried *file.File) []byte {
 	b = jsontext.WireText(appendKey(b, "filename"), carried.Name)
-	b = appendBool(b, "gaps", carried.Gaps())
+	b = appendBool(b, "gaps", carried.HasGaps())
 	switch carried.State {
 	case file.Closed:
 		b = appendString(b, "state", "CLOSED")

@@ -123,7 +123,7 @@ func (f *File) nextCapacity(need int) int {
 }
 
 // Wants returns how many of the n bytes at offset would be kept or hashed. A caller that buffers out-of-order data may
-// discard the other bytes, and report them with Pass.
+// discard the other bytes, and report them with Skip.
 func (f *File) Wants(offset uint64, n int) int {
 	switch {
 	case f.State != Open || f.gap:
@@ -136,8 +136,8 @@ func (f *File) Wants(offset uint64, n int) int {
 	return min(n, f.keep-int(offset))
 }
 
-// Pass counts the next n bytes without receiving them. It is for the bytes that Wants excludes.
-func (f *File) Pass(n int) {
+// Skip counts the next n bytes without receiving them. It is for the bytes that Wants excludes.
+func (f *File) Skip(n int) {
 	if f.State == Open {
 		f.Size += uint64(n)
 	}
@@ -210,8 +210,8 @@ func (f *File) Sum(name string) []byte {
 	return nil
 }
 
-// Gaps reports whether bytes in the middle are missing.
-func (f *File) Gaps() bool { return f.gap }
+// HasGaps reports whether bytes in the middle are missing.
+func (f *File) HasGaps() bool { return f.gap }
 
 // Cut reports whether Data lacks some of the bytes seen so far.
 func (f *File) Cut() bool { return f.gap || f.Size > uint64(len(f.Data)) }

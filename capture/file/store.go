@@ -106,9 +106,9 @@ type pendingFile struct {
 
 // entry is a file on disk.
 type entry struct {
-	name string // hexadecimal digest
-	size int64  // on disk, with its sidecar
-	at   time.Time
+	digest string // hexadecimal digest
+	size   int64  // on disk, with its sidecar
+	at     time.Time
 }
 
 // OpenStore opens or creates the directory and indexes its files. It removes partial files left by an interrupted run.
@@ -164,7 +164,7 @@ func (s *Store) scan() error {
 		}
 		e := s.entries[digest]
 		if e == nil {
-			e = &entry{name: digest, at: info.ModTime()}
+			e = &entry{digest: digest, at: info.ModTime()}
 			s.entries[digest] = e
 			s.order = append(s.order, e)
 		}
@@ -176,7 +176,7 @@ func (s *Store) scan() error {
 		return fmt.Errorf("listing: %w", err)
 	}
 	slices.SortStableFunc(s.order, func(a, b *entry) int {
-		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.name, b.name))
+		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.digest, b.digest))
 	})
 	return nil
 }
@@ -295,24 +295,24 @@ func (s *Store) save(pending *pendingFile) {
 	h := sha256.New()
 	h.Write(pending.head)
 	h.Write(pending.tail)
-	name := hex.EncodeToString(h.Sum(nil))
+	digest := hex.EncodeToString(h.Sum(nil))
 	defer func() {
-		pending.sighting.Digest = name
-		if s.cfg.Kept != nil && s.entries[name] != nil {
+		pending.sighting.Digest = digest
+		if s.cfg.Kept != nil && s.entries[digest] != nil {
 			s.cfg.Kept(pending.sighting)
 		}
 	}()
-	if s.entries[name] != nil {
+	if s.entries[digest] != nil {
 		s.known.Add(1)
 		return
 	}
-	size, err := s.write(name, pending)
+	size, err := s.write(digest, pending)
 	if err != nil {
 		s.failed.Add(1)
 		return
 	}
-	e := &entry{name: name, size: size, at: time.Now()}
-	s.entries[name] = e
+	e := &entry{digest: digest, size: size, at: time.Now()}
+	s.entries[digest] = e
 	s.order = append(s.order, e)
 	s.total.Add(size)
 	s.written.Add(1)
@@ -320,12 +320,12 @@ func (s *Store) save(pending *pendingFile) {
 	s.evictOldest()
 }
 
-func (s *Store) write(name string, pending *pendingFile) (int64, error) {
-	dir := filepath.Join(s.cfg.Dir, name[:2])
+func (s *Store) write(digest string, pending *pendingFile) (int64, error) {
+	dir := filepath.Join(s.cfg.Dir, digest[:2])
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return 0, fmt.Errorf("making %s: %w", dir, err)
 	}
-	path := s.path(name)
+	path := s.path(digest)
 	n, err := s.writeAtomic(path, func(f io.Writer) error {
 		if !s.cfg.Gzip {
 			if _, err := f.Write(pending.head); err != nil {
@@ -346,7 +346,7 @@ func (s *Store) write(name string, pending *pendingFile) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	m, err := s.writeAtomic(filepath.Join(dir, name+sidecarSuffix), func(f io.Writer) error {
+	m, err := s.writeAtomic(filepath.Join(dir, digest+sidecarSuffix), func(f io.Writer) error {
 		_, err := f.Write(append(pending.sidecar, '\n'))
 		return err
 	})
@@ -405,13 +405,13 @@ func (s *Store) evictOldest() {
 	for len(s.order)-n > 1 && (s.total.Load() > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
 		e := s.order[n]
 		n++
-		delete(s.entries, e.name)
+		delete(s.entries, e.digest)
 		s.total.Add(-e.size)
 		s.removed.Add(1)
-		dir := filepath.Join(s.cfg.Dir, e.name[:2])
+		dir := filepath.Join(s.cfg.Dir, e.digest[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {
 			if err := os.Remove(s.diskPath(filepath.Join(dir,
-				e.name+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				e.digest+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.failed.Add(1)
 			}
 		}

@@ -169,7 +169,7 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 		if duplicate := f.Next - p.offset; duplicate < uint64(p.size) {
 			handled := max(uint64(len(p.data)), duplicate)
 			f.F.Write(p.data[min(duplicate, uint64(len(p.data))):])
-			f.F.Pass(p.size - int(handled))
+			f.F.Skip(p.size - int(handled))
 			f.Next += uint64(p.size) - duplicate
 			grown = true
 		}
