@@ -16,6 +16,7 @@ func identifyCompressed(b []byte) (Type, bool) {
 		return Type{"application/x-bzip2", fmt.Sprintf("bzip2 compressed data, block size = %d00k", w.u8(3)-'0')}, true
 	case hasPrefix(b, "\xfd7zXZ\x00"):
 		text := "XZ compressed data"
+		// The stream flags name the type of checksum.
 		switch w.u8(7) & 0xf {
 		case 1:
 			text += ", checksum CRC32"
@@ -33,6 +34,8 @@ func identifyCompressed(b []byte) (Type, bool) {
 		return Type{"application/x-lz4", "LZ4 compressed data (v1.4+)"}, true
 	case hasPrefix(b, "\x02\x21\x4c\x18"):
 		return Type{"application/x-lz4", "LZ4 compressed data (v0.1-v0.9)"}, true
+	// LZMA has no signature. Match the usual properties byte, and a 64-bit size whose top byte is 0 or, if the size is
+	// unknown, 0xff.
 	case hasPrefix(b, "\x5d\x00\x00") && len(b) > 13 && (w.u8(12) == 0xff || w.u8(12) == 0):
 		return Type{"application/x-lzma", "LZMA compressed data"}, true
 	}
@@ -125,6 +128,7 @@ func pluralSuffix(n int) string {
 func describeRAROS(w window) string {
 	// The archive header is followed by the first file header, which has the host OS at offset 15.
 	at := 7 + 13
+	// 0x74 is the block type of a file header.
 	if w.u8(at+2) != 0x74 {
 		return ""
 	}
@@ -148,6 +152,7 @@ func describeShortcut(w window) string {
 		"Item id list present", "Points to a file or directory", "Has Description string", "Has Relative path",
 		"Has Working directory", "Has command line arguments", "Icon number=0",
 	} {
+		// The words describe the link flags, from the lowest bit up.
 		if w.le32(20)&(1<<i) != 0 {
 			s += ", " + word
 		}
@@ -202,6 +207,7 @@ func zipNames(w window) []string {
 		}
 		names = append(names, string(w[at+30:at+30+nameLen]))
 		body := at + 30 + nameLen + extraLen
+		// Unless flag 8 is set, the header has the size of the data.
 		if w.le16(at+6)&8 == 0 {
 			at = body + int(w.le32(at+18))
 			continue

@@ -80,6 +80,7 @@ func describePE(w window, at int) Type {
 		s.WriteString(" (XBOX)")
 	}
 	s.WriteString(" " + peMachine(w.le16(at+4)))
+	// This is IMAGE_FILE_DEBUG_STRIPPED.
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
 	}
@@ -94,6 +95,7 @@ func describePE(w window, at int) Type {
 	s.WriteString(", for MS Windows")
 	sections := w.le16(at + 6)
 	sectionTable := optionalHeader + w.le16(at+20)
+	// Each 40-byte section header begins with its name, which reveals common packers.
 	for i := range min(sections, 96) {
 		switch {
 		case w.hasAt(sectionTable+40*i, "UPX0"):
@@ -165,6 +167,7 @@ func identifyELF(b []byte) (Type, bool) {
 	}
 	mime := "application/x-object"
 	kind := "*unknown type*"
+	// This field is e_type. The e_machine field follows at offset 18.
 	switch u16(16) {
 	case 1:
 		kind = "relocatable"
@@ -304,6 +307,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	if len(b) < 16 {
 		return Type{}, false
 	}
+	// The magic number of a 64-bit file is 0xfeedfacf.
 	if u32(0)&1 == 1 {
 		bitness = "64-bit "
 	}

@@ -42,6 +42,7 @@ func identifyImage(b []byte) (Type, bool) {
 	return Type{}, false
 }
 
+// iconDimension decodes the width or height of an icon, in which 0 stands for 256.
 func iconDimension(n int) int {
 	if n == 0 {
 		return 256
@@ -109,6 +110,7 @@ func describeJPEG(w window) string {
 }
 
 func describeBitmap(w window) string {
+	// The size of the second header identifies the format.
 	if w.le32(14) == 12 {
 		return fmt.Sprintf("PC bitmap, OS/2 1.x format, %d x %d", w.le16(18), w.le16(20))
 	}

@@ -244,6 +244,7 @@ func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
 
 // enqueue queues a complete file for writing, and reports whether it was accepted.
 func (s *Store) enqueue(f *File, e *event.Event) bool {
+	// The file must have ended normally, all its bytes must be in memory, and Data must fit into the memory budget.
 	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size ||
 		!s.reserve(len(f.Data)) {
 		s.refused.Add(1)
@@ -402,6 +403,7 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 // evictOldest removes the oldest files until the limits hold.
 func (s *Store) evictOldest() {
 	n := 0
+	// n counts the files removed. The newest file always stays.
 	for len(s.order)-n > 1 && (s.total.Load() > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
 		e := s.order[n]
 		n++

@@ -195,6 +195,7 @@ func trimPartialRune(b []byte) []byte {
 // isText reports whether b contains only bytes that occur in text.
 func isText(b []byte) bool {
 	for _, c := range b {
+		// The only control characters allowed are BEL to CR, and ESC.
 		if c < ' ' && (c < 7 || c > 13) && c != 0x1b || c == 0x7f {
 			return false
 		}
