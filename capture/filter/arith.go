@@ -11,12 +11,12 @@ const scratchSlots = 16
 
 // buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
 func (b *builder) buildRelation(n *node) (*cond, error) {
-	var needs []*cond
-	x, err := b.foldConstants(n.a, &needs)
+	var guards []*cond
+	x, err := b.foldConstants(n.a, &guards)
 	if err != nil {
 		return nil, err
 	}
-	y, err := b.foldConstants(n.b, &needs)
+	y, err := b.foldConstants(n.b, &guards)
 	if err != nil {
 		return nil, err
 	}
@@ -44,24 +44,24 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 			return nil, err
 		}
 	}
-	return allOf(append(needs, c)...), nil
+	return allOf(append(guards, c)...), nil
 }
 
 // foldConstants evaluates constant subexpressions, and appends to needs the conditions under which the loads are valid.
 // In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
-func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
+func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":
 		return a, nil
 	case "[":
-		need, err := b.protocolGuard(a)
+		guard, err := b.protocolGuard(a)
 		if err != nil {
 			return nil, err
 		}
-		if need != nil {
-			*needs = append(*needs, need)
+		if guard != nil {
+			*guards = append(*guards, guard)
 		}
-		index, err := b.foldConstants(a.l, needs)
+		index, err := b.foldConstants(a.l, guards)
 		if err != nil {
 			return nil, err
 		}
@@ -71,7 +71,7 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	}
 	c := *a
 	var err error
-	c.l, err = b.foldConstants(a.l, needs)
+	c.l, err = b.foldConstants(a.l, guards)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 		}
 		return &c, nil
 	}
-	c.r, err = b.foldConstants(a.r, needs)
+	c.r, err = b.foldConstants(a.r, guards)
 	if err != nil {
 		return nil, err
 	}

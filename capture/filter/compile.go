@@ -320,19 +320,19 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 }
 
 func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
-	multi := n.word == "multicast"
+	isMulticast := n.word == "multicast"
 	net := b.layout.netOffset
 	switch n.quals.proto {
 	case "", "ether", "link":
 		if !b.layout.hasMAC {
 			return nil, b.fail(n, "%s has no meaning on this link type", n.word)
 		}
-		if multi {
+		if isMulticast {
 			return matchBytes(0, 1, 1, 1), nil
 		}
 		return allOf(matchBytes(2, 4, 0xffffffff, 0xffffffff), matchBytes(0, 2, 0xffff, 0xffff)), nil
 	case "ip":
-		if multi {
+		if isMulticast {
 			return allOf(b.matchEtherType(typeIP), &cond{
 				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 16), Size: 1}},
 				jump: bpf.JumpGreaterOrEqual,
@@ -341,7 +341,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 		}
 		return nil, b.fail(n, "ip broadcast needs the mask of the network; write such as dst host 10.0.255.255")
 	case "ip6":
-		if multi {
+		if isMulticast {
 			return allOf(b.matchEtherType(typeIP6), matchBytes(net+24, 1, 0xff, 255)), nil
 		}
 	}

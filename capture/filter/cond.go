@@ -49,11 +49,11 @@ const (
 
 // step is one instruction with symbolic targets.
 type step struct {
-	ins      bpf.Instruction // nil: a jump
-	jump     bpf.JumpTest
-	val      uint32
-	compareX bool
-	t, f     int // labels; equal for an unconditional jump
+	ins             bpf.Instruction // nil: a jump
+	jump            bpf.JumpTest
+	val             uint32
+	compareX        bool
+	onTrue, onFalse int // labels; equal for an unconditional jump
 }
 
 // emitter turns conditions into code. Labels are numbers; labelSteps[l] is the index of the step that follows label l.
@@ -73,9 +73,9 @@ func (e *emitter) placeLabel(l int) { e.labelSteps[l] = len(e.steps) }
 func (e *emitter) emit(c *cond, t, f int) {
 	switch c.op {
 	case condTrue:
-		e.steps = append(e.steps, step{t: t, f: t})
+		e.steps = append(e.steps, step{onTrue: t, onFalse: t})
 	case condFalse:
-		e.steps = append(e.steps, step{t: f, f: f})
+		e.steps = append(e.steps, step{onTrue: f, onFalse: f})
 	case condNot:
 		e.emit(c.list[0], f, t)
 	case condAnd, condOr:
@@ -96,7 +96,7 @@ func (e *emitter) emit(c *cond, t, f int) {
 		for _, ins := range c.load {
 			e.steps = append(e.steps, step{ins: ins})
 		}
-		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, t: t, f: f})
+		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, onTrue: t, onFalse: f})
 	}
 }
 
@@ -140,13 +140,13 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 // appendJump appends the jump s to the reversed program. A target more than 250 instructions away gets an unconditional
 // jump in between, which keeps both skips within a byte.
 func (s step) appendJump(out []bpf.Instruction, distToEnd []int) []bpf.Instruction {
-	if s.t == s.f {
-		if d := len(out) - distToEnd[s.t]; d > 0 {
+	if s.onTrue == s.onFalse {
+		if d := len(out) - distToEnd[s.onTrue]; d > 0 {
 			out = append(out, bpf.Jump{Skip: uint32(d)})
 		}
 		return out
 	}
-	t, f := distToEnd[s.t], distToEnd[s.f]
+	t, f := distToEnd[s.onTrue], distToEnd[s.onFalse]
 	if len(out)-t > 250 {
 		out = append(out, bpf.Jump{Skip: uint32(len(out) - t)})
 		t = len(out)

@@ -121,7 +121,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 func (p *parser) parseKeyword() (*node, error) {
 	t := p.next()
 	n := &node{kind: nodeWord, offset: t.at, word: t.text}
-	limit, needed := uint64(0), false
+	limit, numberRequired := uint64(0), false
 	switch t.text {
 	case "vlan":
 		limit = 4095
@@ -130,7 +130,7 @@ func (p *parser) parseKeyword() (*node, error) {
 	case "pppoes":
 		limit = 0xffff
 	case "less", "greater":
-		limit, needed = 1<<32-1, true
+		limit, numberRequired = 1<<32-1, true
 	default:
 		return n, nil
 	}
@@ -143,7 +143,7 @@ func (p *parser) parseKeyword() (*node, error) {
 		p.pos++
 		n.operand = value{lo: k, num: true}
 		n.hasOperand = true
-	} else if needed {
+	} else if numberRequired {
 		return nil, p.fail(next, t.text+" needs a length in bytes")
 	}
 	return n, nil
