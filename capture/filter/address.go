@@ -31,6 +31,7 @@ func (b *builder) matchMAC(n *node) (*cond, error) {
 		return allOf(matchBytes(off+2, 4, 0xffffffff, binary.BigEndian.Uint32(m[2:])),
 			matchBytes(off, 2, 0xffff, uint32(binary.BigEndian.Uint16(m[:]))))
 	}
+	// An Ethernet header has the destination at offset 0 and the source at offset 6.
 	return byDirection(n.quals.dir, matchAt(6), matchAt(0)), nil
 }
 
@@ -99,6 +100,8 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 		}
 		return anyOf(list...)
 	}
+	// v4 and v6 test the port at offset off of the transport header: 0 for the source and 2 for the destination.
+	// LoadMemShift loads the length of the IPv4 header.
 	v4 := func(off int) *cond {
 		return b.matchRange(n.operand, []bpf.Instruction{
 			bpf.LoadMemShift{Off: uint32(net)}, bpf.LoadIndirect{Off: uint32(net + off), Size: 2},

@@ -47,8 +47,8 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 	return allOf(append(guards, c)...), nil
 }
 
-// foldConstants evaluates constant subexpressions, and appends to needs the conditions under which the loads are valid.
-// In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
+// foldConstants evaluates constant subexpressions, and appends to guards the conditions under which the loads are
+// valid. In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
 func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":
@@ -232,6 +232,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Add the length of the IPv4 header to the index in A.
 		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot},
 			bpf.ALUOpX{Op: bpf.ALUOpAdd})
 		b.slot--

@@ -260,6 +260,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 	if n.hasOperand {
 		c = allOf(c, matchBytes(layout.netOffset+2, 2, 0xffff, n.operand.lo))
 	}
+	// Later tests apply to the PPP payload, after the 6-byte PPPoE header and the 2-byte PPP protocol.
 	*layout = frameLayout{framing: framingPPP, typeOffset: layout.netOffset + 6, netOffset: layout.netOffset + 8}
 	return c, nil
 }
@@ -267,6 +268,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 // matchVLAN tests a VLAN tag, and shifts the layout past it for later tests.
 func (b *builder) matchVLAN(n *node) (*cond, error) {
 	layout := &b.layout
+	// A tag needs an Ethernet type, in an Ethernet header or directly before the network header.
 	if layout.framing != framingEther || layout.typeOffset+2 != layout.netOffset && !layout.hasMAC {
 		return nil, b.fail(n, "vlan has no meaning on this link type")
 	}
@@ -328,6 +330,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 			return nil, b.fail(n, "%s has no meaning on this link type", n.word)
 		}
 		if isMulticast {
+			// Test the group bit of the destination MAC address.
 			return matchBytes(0, 1, 1, 1), nil
 		}
 		return allOf(matchBytes(2, 4, 0xffffffff, 0xffffffff), matchBytes(0, 2, 0xffff, 0xffff)), nil

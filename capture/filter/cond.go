@@ -105,6 +105,7 @@ func (e *emitter) emit(c *cond, t, f int) {
 // label 1 rejects it.
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	var out []bpf.Instruction // in reverse order
+	// The program ends with the instruction that accepts, followed by the one that rejects.
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
 	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
 	distToEnd[1] = 1

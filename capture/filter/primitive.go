@@ -32,6 +32,7 @@ func (p *parser) parsePrimitive() (*node, error) {
 		}
 		return p.parseValue(q)
 	}
+	// Only a protocol was given. It stands alone, or before broadcast or multicast.
 	if q.dir == "" && q.kind == "" {
 		switch {
 		case next.kind == tokWord && (next.text == "broadcast" || next.text == "multicast"):
