@@ -120,7 +120,7 @@ func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 
 // Packet finds or creates the flow of a packet, and counts the packet. It returns nil for packets without a flow. fresh
 // is true for a new flow, to which the caller then attaches its own state.
-func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
+func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	var key Key
 	swapped, ok := key.set(p)
 	if !ok {
@@ -159,10 +159,10 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 		}
 		f.Opening = opening
 		dir = f.direction(swapped)
-		fresh = true
+		isNew = true
 	}
 	t.countPacket(f, p, dir)
-	return f, dir, fresh
+	return f, dir, isNew
 }
 
 // Peek finds the flow of a packet without counting it.
