@@ -133,6 +133,7 @@ func (f *Flow) SeenBoth() bool { return f.Count[0].Packets > 0 && f.Count[1].Pac
 // Duration is the time from the first to the last packet.
 func (f *Flow) Duration() time.Duration { return f.Last.Sub(f.First) }
 
+// links is the table's bookkeeping for a flow.
 type links struct {
 	next, prev *Flow         // in the timeout list
 	chain      *Flow         // in the hash bucket, or in the free list

@@ -118,7 +118,7 @@ const evictMax = 4
 // Limit changes how many flows the table may hold.
 func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 
-// Packet finds or creates the flow of a packet, and counts the packet. It returns nil for packets without a flow. fresh
+// Packet finds or creates the flow of a packet, and counts the packet. It returns nil for packets without a flow. isNew
 // is true for a new flow, to which the caller then attaches its own state.
 func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	var key Key
@@ -140,6 +140,7 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
+			// Renewal reports whether the packet begins a new connection on the same addresses and ports.
 			opening, renewed = f.TCP.Renewal(p, dir)
 			if renewed {
 				t.stats.Reused++
@@ -230,6 +231,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	case packet.KindTCP:
 		t.stats.TCP++
 		group = 0
+		// If the first packet seen is a SYN-ACK, its sender is the server.
 		if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN|packet.ACK {
 			f.Client = dst
 			f.Server = src
@@ -341,6 +343,7 @@ func (t *Table) Flush() {
 
 // advance moves the clock and ends flows whose time is up.
 func (t *Table) advance(now time.Time) {
+	// At advances the clock and returns the elapsed capture time.
 	t.age = t.clock.At(now)
 	if t.age-t.lastSweep < sweepInterval {
 		return
@@ -368,6 +371,7 @@ func (t *Table) evictionCandidate() *Flow {
 	var f *Flow
 	for i := range t.lists {
 		h := t.lists[i].head
+		// Spare established flows while more than an eighth of the table is new or closed.
 		if h == nil || unestablished > t.count/8 && State(i%numStates) == StateEstablished {
 			continue
 		}
