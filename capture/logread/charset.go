@@ -55,23 +55,23 @@ func (r *Reader) decode(raw []byte) []byte {
 		return raw
 	}
 	valid := utf8.Valid(raw[asciiLen:])
-	name := r.from.Encoding
+	encodingName := r.from.Encoding
 	switch {
 	case hasBOM && valid:
 		return raw
-	case name == "" || name == logs.UTF16:
+	case encodingName == "" || encodingName == logs.UTF16:
 		// the file reader has converted UTF-16; other files of the input may be anything
-		name = r.guessEncoding(raw, asciiLen, valid)
-	case valid && (name == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
+		encodingName = r.guessEncoding(raw, asciiLen, valid)
+	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
 		return raw
 	}
-	if name != logs.UTF8 && r.transcode(raw, name) {
+	if encodingName != logs.UTF8 && r.transcode(raw, encodingName) {
 		r.converted = true
-		r.envelope.Str(event.LogCharset, name)
+		r.envelope.Str(event.LogCharset, encodingName)
 		if len(r.decoded) > event.TextMax {
 			storeRaw(raw, &r.envelope)
 		}
-		if !valid && name == logs.GB18030 {
+		if !valid && encodingName == logs.GB18030 {
 			r.memory.setGBK(r.stream(), true)
 		}
 		return r.decoded
@@ -175,9 +175,9 @@ func storeRaw(raw []byte, e *event.Event) {
 }
 
 // transcode decodes raw and reports whether the text encodes back to the same bytes.
-func (c *charset) transcode(raw []byte, name string) bool {
+func (c *charset) transcode(raw []byte, encodingName string) bool {
 	var set encoding.Encoding
-	switch name {
+	switch encodingName {
 	case logs.Big5:
 		set = traditionalchinese.Big5
 	case logs.Latin1:

@@ -26,15 +26,15 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 		return line
 	}
 	b := r.withHeader[:0]
-	for _, programEnd := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
-		if f := r.envelope.Find(programEnd); f != nil {
+	for _, hostField := range []event.Name{event.HostName, event.HostHostname, event.HostIP} {
+		if f := r.envelope.Find(hostField); f != nil {
 			b = r.envelope.AppendValue(b, f)
 			break
 		}
 	}
 	hostEnd := len(b)
 	b = append(append(b, ' '), program...)
-	name, pidEnd := len(b), len(b)
+	programNameEnd, pidEnd := len(b), len(b)
 	if f := r.envelope.Find(event.ProcessPid); f != nil {
 		b = r.envelope.AppendValue(append(b, '['), f)
 		pidEnd = len(b)
@@ -47,14 +47,14 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 		Priority: -1,
 		Line:     b,
 		Body:     b[hostEnd+1:],
-		Program:  b[hostEnd+1 : name],
+		Program:  b[hostEnd+1 : programNameEnd],
 		Message:  b[messageStart:],
 	}
 	if hostEnd > 0 {
 		h.Host = b[:hostEnd]
 	}
-	if pidEnd > name {
-		h.PID = b[name+1 : pidEnd]
+	if pidEnd > programNameEnd {
+		h.PID = b[programNameEnd+1 : pidEnd]
 	}
 	r.withHeader = b
 	return b
@@ -78,7 +78,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 		envelope.Remove(event.HostName)
 	}
 	overlay(e, envelope, 0, 0)
-	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.dated
+	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {
 	case envelope.Time == 0 || envelope.Time == e.Time:
 	// The line's own time wins if its zone is stated or configured, or if the envelope only says when the line was

@@ -45,7 +45,7 @@ func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):
 // Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
 	anyGBK, anyLayout atomic.Bool // let ordinary lines skip the lock
-	waiting           atomic.Int32
+	pendingCount      atomic.Int32
 	unjoined          atomic.Uint64
 
 	mu      sync.RWMutex
@@ -104,8 +104,8 @@ type pending struct {
 	size   int
 	fields event.Event // the line's envelope, or the process
 
-	text  []byte // the line so far
-	saved int    // bytes of text already emitted as an event
+	text    []byte // the line so far
+	emitted int    // bytes of text already emitted as an event
 
 	args []string // the process's arguments
 }
@@ -124,7 +124,7 @@ func (r *Reader) reservePending(key stream, size int) *pending {
 			m.pending = map[stream]*list.Element{}
 		}
 		m.pending[key] = m.order.PushBack(&pending{key: key, from: r.from, since: r.now})
-		m.waiting.Add(1)
+		m.pendingCount.Add(1)
 	}
 	p := m.find(key)
 	p.size = p.size + size
@@ -144,22 +144,22 @@ func (m *Memory) remove(p *pending) {
 	m.order.Remove(m.pending[p.key])
 	delete(m.pending, p.key)
 	m.pendingBytes -= p.size
-	m.waiting.Add(-1)
+	m.pendingCount.Add(-1)
 }
 
-// Waiting reports whether any entries are pending for Reader.Flush.
-func (m *Memory) Waiting() bool { return m.waiting.Load() > 0 }
+// HasPending reports whether any entries are pending for Reader.Flush.
+func (m *Memory) HasPending() bool { return m.pendingCount.Load() > 0 }
 
-// Limit sets how many records may wait for their further lines; 0 is the default.
-func (m *Memory) Limit(records int) {
+// SetMaxPending sets how many records may wait for their further lines; 0 is the default.
+func (m *Memory) SetMaxPending(records int) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	m.maxPending = records
 }
 
-// Held returns the number of pending entries, and the number of lines and records left unjoined for lack of capacity.
-func (m *Memory) Held() (waiting int64, unjoined uint64) {
-	return int64(m.waiting.Load()), m.unjoined.Load()
+// JoinStats returns the number of pending entries, and the number of lines and records left unjoined for lack of capacity.
+func (m *Memory) JoinStats() (waiting int64, unjoined uint64) {
+	return int64(m.pendingCount.Load()), m.unjoined.Load()
 }
 
 // popExpired removes and returns the entries pending since before cutoff, and then the oldest ones while more than half
@@ -187,14 +187,14 @@ func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	for at := m.order.Front(); at != nil; at = at.Next() {
-		if p, _ := at.Value.(*pending); p.saved < len(p.text) && p.key.input == from.Input &&
+		if p, _ := at.Value.(*pending); p.emitted < len(p.text) && p.key.input == from.Input &&
 			p.key.sender == from.Name {
 			all = append(all, &pending{
 				from:   p.from,
 				fields: *p.fields.Clone(),
-				text:   append([]byte(nil), p.text[p.saved:]...),
+				text:   append([]byte(nil), p.text[p.emitted:]...),
 			})
-			p.saved = len(p.text)
+			p.emitted = len(p.text)
 		}
 	}
 	return all
@@ -202,7 +202,7 @@ func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
 
 // Flush emits the incomplete entries that have been pending since before cutoff. For each it fills e and calls emit.
 func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
-	if r.memory.Waiting() {
+	if r.memory.HasPending() {
 		r.emitPending(r.memory.popExpired(cutoff), now, e, emit)
 	}
 }
@@ -223,9 +223,9 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 			e.Str(event.EventKind, "event")
 			e.Str(event.LogsourceProduct, "linux")
 			p.fillProcessStart(e)
-		case p.saved < len(p.text):
+		case p.emitted < len(p.text):
 			r.envelope, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
-			if !r.parseText(r.decode(p.text[p.saved:]), e).IsEvent() {
+			if !r.parseText(r.decode(p.text[p.emitted:]), e).IsEvent() {
 				continue
 			}
 			e.Remove(event.EventTruncated)
@@ -242,7 +242,7 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	const partBytes = 17 << 10 // runtimes cut at 16 KiB
 	m := r.memory
-	if !more && !m.Waiting() {
+	if !more && !m.HasPending() {
 		return part, true
 	}
 	key := r.stream()

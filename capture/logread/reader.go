@@ -16,10 +16,10 @@ type Result uint8
 
 // Results. Only the first two give an event.
 const (
-	Unread  Result = iota // no pack matches the line
-	Read                  // the line was parsed
-	Dropped               // a pack drops it, or it is a directive of a W3C log
-	Held                  // it is part of a line: see Reader.Save
+	Unparsed Result = iota // no pack matches the line
+	Read                   // the line was parsed
+	Dropped                // a pack drops it, or it is a directive of a W3C log
+	Held                   // it is part of a line: see Reader.Save
 )
 
 // IsEvent reports whether there is an event to store.
@@ -71,8 +71,8 @@ func (r *Reader) begin(from *logs.Sender, now time.Time) {
 	r.converted = false
 	r.wrapped = false
 	r.isWindowsEvent = false
-	r.isPosted = false
-	r.dated = false
+	r.isSubmittedDocument = false
+	r.hasWrapperTime = false
 	r.envelopeZone = nil
 	r.envelope.Reset("", time.Time{})
 	if r.Explain {
@@ -105,7 +105,7 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	if doc, at := postedDocument(e); doc != nil {
 		line = doc
 		envelopeStart = at
-		r.isPosted = true
+		r.isSubmittedDocument = true
 	}
 	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
 	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
@@ -211,7 +211,7 @@ func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) R
 	case normalize.Dropped:
 		return Dropped
 	}
-	return Unread
+	return Unparsed
 }
 
 // expandRepeated resolves rsyslog's "message repeated 5 times: [ text]". It returns the line with only the text, and

@@ -52,7 +52,7 @@ func FuzzLines(f *testing.F) {
 		for line := range bytes.SplitSeq(text, []byte("\n")) {
 			r.Line(from, line, now, &e)
 		}
-		if r.Flush(now, now, &e, func(*logs.Sender) {}); m.Waiting() || m.pendingBytes != 0 {
+		if r.Flush(now, now, &e, func(*logs.Sender) {}); m.HasPending() || m.pendingBytes != 0 {
 			t.Errorf("%d bytes are left after a flush", m.pendingBytes)
 		}
 	})

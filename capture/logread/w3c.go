@@ -117,12 +117,12 @@ func (r *Reader) applyDirective(line []byte) bool {
 		l = *before
 	}
 	value = strings.TrimSpace(value)
-	switch short := strings.Clone(value[:min(len(value), 64)]); name {
+	switch truncatedValue := strings.Clone(value[:min(len(value), 64)]); name {
 	case "Software":
-		l.software = short
+		l.software = truncatedValue
 		l.local = false
 	case "Date":
-		l.day, _, _ = strings.Cut(short, " ")
+		l.day, _, _ = strings.Cut(truncatedValue, " ")
 	case "Time Format":
 		l.local = strings.EqualFold(value, "local")
 	case "Fields":
@@ -268,13 +268,13 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 }
 
 func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
-	to, known := columnFields[name]
-	typ, _ := to.Type()
+	field, known := columnFields[name]
+	typ, _ := field.Type()
 	switch {
-	case known && e.Find(to) == nil && typ == event.TypeIP && parseAddress(v).IsValid():
-		e.Addr(to, parseAddress(v))
-	case known && e.Find(to) == nil:
-		logs.Put(e, to, v)
+	case known && e.Find(field) == nil && typ == event.TypeIP && parseAddress(v).IsValid():
+		e.Addr(field, parseAddress(v))
+	case known && e.Find(field) == nil:
+		logs.Put(e, field, v)
 	case name == "cs-version":
 		e.Bytes(event.HTTPVersion, bytes.TrimPrefix(v, []byte("HTTP/")))
 	case name == "time-taken":

@@ -22,12 +22,12 @@ const dockerPartBytes = 16<<10 - 4
 
 // wrappers is the scratch state for unwrapping a line.
 type wrappers struct {
-	envelope       event.Event    // metadata from all wrappers removed so far
-	envelopeZone   *time.Location // zone assumed for the envelope's time; nil if it had its own
-	wrapped        bool           // the line came in a wrapper, or in fields
-	dated          bool           // a wrapper supplied a time
-	isPosted       bool           // the outermost document was posted as such, not as a line
-	isWindowsEvent bool           // the line is a Windows event in JSON
+	envelope            event.Event    // metadata from all wrappers removed so far
+	envelopeZone        *time.Location // zone assumed for the envelope's time; nil if it had its own
+	wrapped             bool           // the line came in a wrapper, or in fields
+	hasWrapperTime      bool           // a wrapper supplied a time
+	isSubmittedDocument bool           // the outermost document was posted as such, not as a line
+	isWindowsEvent      bool           // the line is a Windows event in JSON
 
 	parser  fastjson.Parser
 	object  event.Reader
@@ -71,7 +71,7 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			}
 		}
 		r.wrapped = true
-		r.isPosted = false
+		r.isSubmittedDocument = false
 		r.inner[depth] = append(r.inner[depth][:0], inner...)
 		line, ok = r.join(r.inner[depth], more)
 		if !ok {
@@ -110,7 +110,7 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	}
 	r.envelope.Time = at.UnixNano()
 	r.envelopeZone = nil
-	r.dated = true
+	r.hasWrapperTime = true
 	removeField(&r.envelope, "stream")
 	r.envelope.Bytes(r.envelope.Name("stream"), name)
 	return text[min(1, len(text)):], tag == 'P', true
@@ -119,28 +119,28 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 // unwrapDocument unwraps a JSON object if it is a wrapper: it adds the members to the envelope and returns the inner
 // line. For any other object, it leaves the members in r.layer. e is scratch space.
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
-	l := &r.layer
-	l.Reset("", time.Time{})
+	layer := &r.layer
+	layer.Reset("", time.Time{})
 	r.isWindowsEvent = windows.IsObject(v)
 	if r.isWindowsEvent {
 		if v.Exists("winlog") {
 			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
-			l.Time = at.UnixNano()
+			layer.Time = at.UnixNano()
 		}
 		return nil, false, false
 	}
 	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
-		logs.JournalEntry(l, v)
-		line = rawField(l, event.EventOriginal)
+		logs.JournalEntry(layer, v)
+		line = rawField(layer, event.EventOriginal)
 		if line != nil {
 			r.mergeIntoEnvelope(v)
 			return line, false, true
 		}
-		l.Reset("", time.Time{})
+		layer.Reset("", time.Time{})
 	}
 	r.loadMembers(doc)
-	name, line := logs.LineOf(l)
+	name, line := logs.LineOf(layer)
 	if line == nil {
 		return nil, false, false
 	}
@@ -151,11 +151,11 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	if !r.isWrapper(doc, v, line, e) {
 		return nil, false, false
 	}
-	removeField(l, name)
-	if bytes.Equal(rawField(l, event.Message), line) { // Logstash sends it twice
-		l.Remove(event.Message)
+	removeField(layer, name)
+	if bytes.Equal(rawField(layer, event.Message), line) { // Logstash sends it twice
+		layer.Remove(event.Message)
 	}
-	normalizeEnvelope(l)
+	normalizeEnvelope(layer)
 	r.mergeIntoEnvelope(v)
 	// Docker marks a partial line by a full-sized part without a newline, and Fluent Bit and Fluentd by the tag P.
 	more = name == "log" && v.Exists("stream") && len(line) >= dockerPartBytes && line[len(line)-1] != '\n' ||
@@ -165,34 +165,34 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 
 // loadMembers loads a document's members into r.layer, dropping the fields that only a node may set.
 func (r *Reader) loadMembers(doc []byte) {
-	l := &r.layer
-	if r.object.Object(l, doc) != nil {
+	layer := &r.layer
+	if r.object.Object(layer, doc) != nil {
 		return // not expected: doc has already been parsed
 	}
-	l.RemoveReservedFields()
-	l.Str(event.EventProvider, l.Kind)
-	if l.Severity != event.SeverityNone {
-		l.Str(event.EventSeverityName, strconv.Itoa(int(l.Severity)))
+	layer.RemoveReservedFields()
+	layer.Str(event.EventProvider, layer.Kind)
+	if layer.Severity != event.SeverityNone {
+		layer.Str(event.EventSeverityName, strconv.Itoa(int(layer.Severity)))
 	}
 }
 
 // mergeIntoEnvelope adds r.layer to the envelope. An inner wrapper is closer to the event, so its fields override those
 // of outer ones.
 func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
-	l := &r.layer
+	layer := &r.layer
 	var zone *time.Location
-	if l.Time == 0 {
-		l.Time, zone = r.documentTime(v)
+	if layer.Time == 0 {
+		layer.Time, zone = r.documentTime(v)
 	}
-	if l.Time != 0 {
-		r.envelope.Time = l.Time
+	if layer.Time != 0 {
+		r.envelope.Time = layer.Time
 		r.envelopeZone = zone
-		r.dated = true
+		r.hasWrapperTime = true
 	}
 	if r.from.Kind == kindAgent { // an agent may not claim another host's name
-		l.Remove(event.HostName)
+		layer.Remove(event.HostName)
 	}
-	overlay(&r.envelope, l, 0, event.EventOriginal)
+	overlay(&r.envelope, layer, 0, event.EventOriginal)
 }
 
 // documentTime returns a document's time, and the zone assumed for it, if any.
@@ -247,7 +247,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if r.packs.Known() {
 		return true
 	}
-	return r.isPosted && !r.hasRecordFields(v, e)
+	return r.isSubmittedDocument && !r.hasRecordFields(v, e)
 }
 
 // hasRecordFields reports whether the members other than the message contain a user, an address, a request or a level.
@@ -274,7 +274,7 @@ func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event
 
 // parseRecord parses a document that is not a wrapper. Its members are in r.layer.
 func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
-	preferredPack, l := r.from.Pack, &r.layer
+	preferredPack, layer := r.from.Pack, &r.layer
 	if r.isWindowsEvent && preferredPack == "" {
 		preferredPack = "windows"
 	}
@@ -283,25 +283,25 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
 		removeField(e, name)
 	}
-	if e.Time == 0 && l.Time == 0 {
+	if e.Time == 0 && layer.Time == 0 {
 		if v, err := r.parser.ParseBytes(doc); err == nil {
 			e.Time, r.assumedZone = r.documentTime(v)
 		}
 	}
-	if l.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
-		e.Time = l.Time
+	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
+		e.Time = layer.Time
 		r.assumedZone = nil
 	}
 	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
-		fields := l.Fields()
-		for i := 0; i < len(fields); i = l.End(i) {
-			if name := l.NameOf(&fields[i]); findField(e, name) == nil &&
+		fields := layer.Fields()
+		for i := 0; i < len(fields); i = layer.End(i) {
+			if name := layer.NameOf(&fields[i]); findField(e, name) == nil &&
 				!strings.HasPrefix(name, "winlog.event_data.") {
-				copyField(e, e.Name(name), l, i)
+				copyField(e, e.Name(name), layer, i)
 			}
 		}
 	} else if !r.packs.Known() {
-		overlay(e, l, 0, event.EventOriginal)
+		overlay(e, layer, 0, event.EventOriginal)
 	}
 	r.addEnvelope(e)
 	return result

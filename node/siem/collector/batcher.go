@@ -53,7 +53,7 @@ func (w *worker) processLine(from *logs.Sender, raw []byte) error {
 		w.reader.Forward(from, raw, now, &w.event)
 		return w.countAndAdd(from, len(raw), now)
 	}
-	result := logread.Unread
+	result := logread.Unparsed
 	err := task.Catch(func() error { result = w.reader.Line(from, raw, now, &w.event); return nil })
 	return w.finish(from, raw, result, err, now)
 }
@@ -75,7 +75,7 @@ func (w *worker) processFields(from *logs.Sender, fill func(*event.Event) error)
 		w.reader.Convert(from, e)
 		return w.countAndAdd(from, len(w.raw), now)
 	}
-	result := logread.Unread
+	result := logread.Unparsed
 	err := task.Catch(func() error { result = w.reader.Fields(from, now, e); return nil })
 	return w.finish(from, w.raw, result, err, now)
 }
@@ -97,7 +97,7 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 		w.c.countLine(from, len(raw), now.UnixNano())
 		return nil
 	}
-	if result == logread.Unread {
+	if result == logread.Unparsed {
 		from.Unread()
 	}
 	// a flow's time is its start, so it says nothing about the sender's clock

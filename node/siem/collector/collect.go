@@ -105,7 +105,7 @@ func New(cfg Config) *Collector {
 	ended, end := context.WithCancel(context.Background())
 	end()
 	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: ended}
-	c.memory.Limit(cfg.MultilineMax)
+	c.memory.SetMaxPending(cfg.MultilineMax)
 	c.loadLayouts()
 	c.loadOwners()
 	for range workersPerCore * runtime.GOMAXPROCS(0) {
@@ -268,4 +268,4 @@ func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 }
 
 // Multiline returns the number of records that are waiting for further lines, and the number that could not wait.
-func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.Held() }
+func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.JoinStats() }

@@ -91,7 +91,7 @@ func (w *lineWriter) saveHeld() error {
 
 // flushFragments stores the fragments that have been waiting to be joined since before cutoff.
 func (c *Collector) flushFragments(cutoff time.Time) error {
-	if !c.memory.Waiting() {
+	if !c.memory.HasPending() {
 		return nil
 	}
 	return c.open(logs.Wait, 0).withWorker(func(w *worker) error {
