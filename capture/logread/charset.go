@@ -91,6 +91,8 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 		return logs.GB18030
 	}
 	anyGBK := r.memory.anyGBK.Load()
+	// The line is valid UTF-8, but GBK text can be that by chance. classifyUTF8 rates how plausible it is as UTF-8. An
+	// ambiguous line follows the earlier lines of its stream.
 	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030

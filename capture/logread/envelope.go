@@ -72,12 +72,15 @@ func (r *Reader) addEnvelope(e *event.Event) {
 		envelope.Bytes(event.HostName, name)
 	}
 	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
+	// Drop the envelope's host name if the line names its own host, or if it is only the name of the observer. An
+	// agent's host name always stays, because it is authenticated.
 	if !isAgent &&
 		(lineNamesHost && e.Find(event.HostName) != nil ||
 			bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName))) {
 		envelope.Remove(event.HostName)
 	}
 	overlay(e, envelope, 0, 0)
+	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper.
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {
 	case envelope.Time == 0 || envelope.Time == e.Time:

@@ -14,7 +14,8 @@ import (
 // maxSavedLayoutBytes bounds the output of Layouts.
 const maxSavedLayoutBytes = 4 << 20
 
-// layoutEntry is a stream's W3C layout and the time of its last use.
+// layoutEntry is a stream's layout, the columns that the directives of a W3C log have declared, and the time of its
+// last use.
 type layoutEntry struct {
 	*layout
 	lastUsed atomic.Int64 // seconds since 1970

@@ -157,7 +157,8 @@ func (m *Memory) SetMaxPending(records int) {
 	m.maxPending = records
 }
 
-// JoinStats returns the number of pending entries, and the number of lines and records left unjoined for lack of capacity.
+// JoinStats returns the number of pending entries, and the number of lines and records left unjoined for lack of
+// capacity.
 func (m *Memory) JoinStats() (waiting int64, unjoined uint64) {
 	return int64(m.pendingCount.Load()), m.unjoined.Load()
 }
@@ -207,7 +208,8 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's Held lines. It must be called before those lines are acknowledged.
+// Save emits events for a sender's incomplete lines, whose parts returned the result Held. It must be called before
+// those lines are acknowledged.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
 }
@@ -216,6 +218,7 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 	for _, p := range all {
 		r.begin(p.from, now)
 		switch {
+		// The entry holds the audit records of a process start.
 		case p.args != nil:
 			r.resetEvent(e, nil)
 			e.Kind = kindAudit
@@ -223,6 +226,7 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 			e.Str(event.EventKind, "event")
 			e.Str(event.LogsourceProduct, "linux")
 			p.fillProcessStart(e)
+		// The entry holds the beginning of a line, which is emitted as a truncated event.
 		case p.emitted < len(p.text):
 			r.envelope, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
 			if !r.parseText(r.decode(p.text[p.emitted:]), e).IsEvent() {

@@ -86,9 +86,9 @@ func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Eve
 	return r.unwrap(r.decode(raw), e)
 }
 
-// Fields parses an event that arrived as fields: event.original is the line, and the other fields are its envelope. If
-// the event's kind differs from its sender's, or its class is not log, its input has already parsed it and only its
-// text is converted to UTF-8.
+// Fields parses an event that its input delivered as fields rather than as a raw line: event.original is the line, and
+// the other fields are its envelope, the metadata that accompanies it. If the event's kind differs from its sender's,
+// or its class is not log, its input has already parsed it and only its text is converted to UTF-8.
 func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	f := e.Find(event.EventOriginal)

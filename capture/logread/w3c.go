@@ -69,7 +69,8 @@ var columnFields = map[string]event.Name{
 	"server-hostname": event.HostName,
 }
 
-// parseW3C parses the current line if it is a directive or matches the columns declared for its stream.
+// parseW3C parses the current line if it is a directive or matches the columns declared for its stream. done is false
+// if the mapping packs must still parse the line.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
 	// try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date

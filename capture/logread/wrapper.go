@@ -14,7 +14,7 @@ import (
 )
 
 // wrappersMax is the maximum number of wrappers removed from one line. A wrapper is the record in which a shipper or
-// container runtime encloses a line. Loki around Fluent Bit around Docker around the journal makes three.
+// container runtime encloses a line, and they can be nested, such as Fluent Bit's around Docker's.
 const wrappersMax = 4
 
 // dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
@@ -24,9 +24,9 @@ const dockerPartBytes = 16<<10 - 4
 type wrappers struct {
 	envelope            event.Event    // metadata from all wrappers removed so far
 	envelopeZone        *time.Location // zone assumed for the envelope's time; nil if it had its own
-	wrapped             bool           // the line came in a wrapper, or in fields
+	wrapped             bool           // the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields)
 	hasWrapperTime      bool           // a wrapper supplied a time
-	isSubmittedDocument bool           // the outermost document was posted as such, not as a line
+	isSubmittedDocument bool           // the input received the outermost JSON document as an event, not as a line of text
 	isWindowsEvent      bool           // the line is a Windows event in JSON
 
 	parser  fastjson.Parser
@@ -36,8 +36,9 @@ type wrappers struct {
 	inner   [wrappersMax][]byte
 }
 
-// postedDocument returns the document from which e was built, which logs.Settle stores as a second event.original. It
-// also returns the index of the first field added by the transport.
+// postedDocument returns the JSON document from which the input built e, or nil. The input stores the line as
+// event.original, and the whole document as a second event.original, so that it can be parsed as if it came from a
+// file. envelopeStart is the index of the first field that the transport added after it.
 func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 	fields, seen := e.Fields(), false
 	for i := range fields {
@@ -170,6 +171,7 @@ func (r *Reader) loadMembers(doc []byte) {
 		return // not expected: doc has already been parsed
 	}
 	layer.RemoveReservedFields()
+	// Object stores the members event.dataset and event.severity outside the fields, so add them back as fields.
 	layer.Str(event.EventProvider, layer.Kind)
 	if layer.Severity != event.SeverityNone {
 		layer.Str(event.EventSeverityName, strconv.Itoa(int(layer.Severity)))
@@ -244,6 +246,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 		h.Read(line, r.now, r.zone())
 	}
 	r.applyPacks(line, r.from.Pack, e)
+	// Known means that a product-specific pack matched, rather than one that guesses.
 	if r.packs.Known() {
 		return true
 	}
@@ -288,6 +291,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 			e.Time, r.assumedZone = r.documentTime(v)
 		}
 	}
+	// The document's own @timestamp wins, unless a product-specific mapping pack found a time with an explicit zone.
 	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
 		e.Time = layer.Time
 		r.assumedZone = nil
