@@ -33,9 +33,9 @@ type offsetTracker struct {
 	last   time.Time
 }
 
-// Dated records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it had its
+// RecordTimestamp records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it had its
 // own.
-func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
+func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 	c, skew := &s.clock, at.Sub(now)
 	hours := 0
 	if skew.Abs() > time.Hour-offsetTolerance && skew.Abs() < 23*time.Hour {

@@ -90,7 +90,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 		}
 		addr := peer.Addr().Unmap()
 		from := senders[addr]
-		if from == nil || from.Left() {
+		if from == nil || from.IsEvicted() {
 			if len(senders) >= maxCachedSenders {
 				clear(senders)
 			}
@@ -99,7 +99,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 		}
 		if oobLen > 0 { // the kernel reports only the total dropped, not their senders
 			if total, ok := dropped(oob[:oobLen]); ok && total != lost {
-				from.Dropped(uint64(total - lost))
+				from.CountDropped(uint64(total - lost))
 				lost = total
 			}
 		}

@@ -27,10 +27,10 @@ func LineOf(e *event.Event) (name string, line []byte) {
 	return "", nil
 }
 
-// Settle completes an event that holds the members of a document: it finds the time, and adds the line as
+// AddTimeAndOriginal completes an event that holds the members of a document: it finds the time, and adds the line as
 // event.original. A second event.original holds the document itself, so that it can be parsed as if it came from a
 // file. Fields that the transport adds afterwards are its envelope.
-func Settle(e *event.Event, doc []byte) {
+func AddTimeAndOriginal(e *event.Event, doc []byte) {
 	if e.Time == 0 {
 		e.Time = timeOf(e)
 	}

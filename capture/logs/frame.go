@@ -41,8 +41,8 @@ func NewFrames(r io.Reader, framing Framing) *Frames {
 	return &Frames{Framing: framing, syslog: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
 }
 
-// Waiting returns the number of buffered bytes. If it is 0, Next may block.
-func (f *Frames) Waiting() int { return f.r.Buffered() }
+// Buffered returns the number of buffered bytes. If it is 0, Next may block.
+func (f *Frames) Buffered() int { return f.r.Buffered() }
 
 // Next returns the next line without its terminator. The line is valid until the next call, and cut reports whether it
 // was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
@@ -174,14 +174,14 @@ func (f *Frames) readSlice() ([]byte, error) {
 	if !f.syslog {
 		return f.r.ReadSlice('\n')
 	}
-	for seen := 0; ; {
-		_, err := f.r.Peek(seen + 1)
+	for searched := 0; ; {
+		_, err := f.r.Peek(searched + 1)
 		b, _ := f.r.Peek(f.r.Buffered())
-		end := messageEnd(b, seen)
+		end := messageEnd(b, searched)
 		if end == 0 && err != nil {
 			end = len(b)
 		} else if err = nil; end == 0 {
-			seen = len(b)
+			searched = len(b)
 			continue
 		}
 		_, _ = f.r.Discard(end) // they are buffered

@@ -13,9 +13,9 @@ const (
 	maxConnectionsPerAddr = 256  // allows for a relay with many connections, or many hosts behind NAT
 )
 
-// Guard returns a listener that accepts no more than 2048 connections at once, and 256 from one address. The others are
+// LimitConnections returns a listener that accepts no more than 2048 connections at once, and 256 from one address. The others are
 // closed and counted for their sender.
-func Guard(in Intake, l net.Listener) net.Listener {
+func LimitConnections(in Intake, l net.Listener) net.Listener {
 	return &limitListener{Listener: l, in: in, open: map[netip.Addr]int{}}
 }
 

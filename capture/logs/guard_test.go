@@ -36,7 +36,7 @@ func (k knock) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.ParseIP(k.fro
 func TestOneAddressLeavesRoomForOthers(t *testing.T) {
 	in := logstest.New(t)
 	door := &knocks{from: slices.Repeat([]string{"192.0.2.1"}, 3000)}
-	l := logs.Guard(in, door)
+	l := logs.LimitConnections(in, door)
 	var open []net.Conn
 	accept := func() {
 		for {

@@ -89,8 +89,8 @@ func (h *Header) parsePriority(b []byte) []byte {
 		return b
 	}
 	i, n := 1, 0
-	minus := b[1] == '-'
-	if minus {
+	negative := b[1] == '-'
+	if negative {
 		i++
 	}
 	from := i
@@ -101,7 +101,7 @@ func (h *Header) parsePriority(b []byte) []byte {
 	if i == from || i == len(b) || b[i] != '>' {
 		return b
 	}
-	if !minus {
+	if !negative {
 		h.Priority = n
 	}
 	return b[i+1:]

@@ -62,10 +62,10 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	isClassic, hasOffset := classifySyslogDate(date)
 	var next Header
 	next.parseProgram(rest)
-	tagged := next.Program != nil && !isLevel(next.Program)
+	hasProgramTag := next.Program != nil && !isLevel(next.Program)
 	switch {
 	// The cases that return accept word as the host. All others give it back to the message below.
-	case (isClassic || hasOffset) && tagged && next.PID != nil && word[0] >= 'a':
+	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
 	// A classic syslog date, or a priority with a date that has no comma before its fraction, marks a syslog line.
@@ -75,7 +75,7 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 		return rest
 	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
-	case tagged &&
+	case hasProgramTag &&
 		(hasOffset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
 		isUntaggedSyslog(rest):
 		return rest
@@ -141,17 +141,17 @@ func isProgramInternalName(word []byte) bool {
 
 // isLevel reports whether word is a log level, in English or Chinese, ignoring case.
 func isLevel(word []byte) bool {
-	var small [len("informational")]byte
-	if len(word) > len(small) {
+	var lower [len("informational")]byte
+	if len(word) > len(lower) {
 		return false
 	}
 	for i, c := range word {
-		small[i] = c
+		lower[i] = c
 		if c-'A' < 26 {
-			small[i] = c | 0x20
+			lower[i] = c | 0x20
 		}
 	}
-	switch string(small[:len(word)]) {
+	switch string(lower[:len(word)]) {
 	case "emergency", "emerg", "panic", "fatal", "alert", "critical", "crit", "severe", "error", "err", "warning",
 		"warn", "notice", "info", "information",
 		"informational", "debug", "trace", "verbose", "fine", "finer", "finest", "inf", "wrn", "dbg", "ftl",

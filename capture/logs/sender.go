@@ -24,7 +24,7 @@ type Sender struct {
 
 	clock offsetTracker
 
-	lines, bytes, shed, cut, unread atomic.Uint64
+	lines, bytes, shed, truncated, unmatched atomic.Uint64
 
 	lastSent   atomic.Int64 // nanoseconds since 1970
 	lastLookup atomic.Int64 // when the sender was last looked up
@@ -52,8 +52,8 @@ const (
 	kindsMax  = 16
 )
 
-// Took counts a received line.
-func (s *Sender) Took(size int, now int64) {
+// CountLine counts a received line.
+func (s *Sender) CountLine(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
 	if before := s.lastSent.Swap(now); before != 0 && now-before > s.longestGap.Load() {
@@ -61,14 +61,14 @@ func (s *Sender) Took(size int, now int64) {
 	}
 }
 
-// Dropped counts lines that were dropped for lack of capacity.
-func (s *Sender) Dropped(n uint64) { s.shed.Add(n) }
+// CountDropped counts lines that were dropped for lack of capacity.
+func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
 
 // Cut counts a line that was longer than FrameMax.
-func (s *Sender) Cut() { s.cut.Add(1) }
+func (s *Sender) Cut() { s.truncated.Add(1) }
 
-// Unread counts a line that matched no mapping pack.
-func (s *Sender) Unread() { s.unread.Add(1) }
+// CountUnparsed counts a line that matched no mapping pack.
+func (s *Sender) CountUnparsed() { s.unmatched.Add(1) }
 
 // Malformed counts input that could not be read, and keeps one sample an hour. kind is a constant of the transport.
 func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
@@ -111,7 +111,7 @@ type SenderStatus struct {
 func (s *Sender) Status() SenderStatus {
 	out := SenderStatus{
 		Input: s.Input, Kind: s.Kind, Name: s.Name,
-		Lines: s.lines.Load(), Bytes: s.bytes.Load(), Shed: s.shed.Load(), Cut: s.cut.Load(), Unread: s.unread.Load(),
+		Lines: s.lines.Load(), Bytes: s.bytes.Load(), Shed: s.shed.Load(), Cut: s.truncated.Load(), Unread: s.unmatched.Load(),
 	}
 	out.Clock = s.ClockOffset(time.Now())
 	if n := s.lastSent.Load(); n != 0 {
@@ -143,24 +143,24 @@ func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
 	return since, now.Sub(since) > max(minSilence, silenceFactor*time.Duration(s.longestGap.Load()))
 }
 
-// Ends marks the sender as finite, like a file, so that its silence is not reported.
-func (s *Sender) Ends() { s.finite.Store(true) }
+// MarkFinite marks the sender as finite, like a file, so that its silence is not reported.
+func (s *Sender) MarkFinite() { s.finite.Store(true) }
 
 // Expected reports whether more lines are expected from the sender. A single line does not establish that it sends
 // regularly.
 func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1 }
 
-// Heard records that the sender was looked up at now.
-func (s *Sender) Heard(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
+// RecordLookup records that the sender was looked up at now.
+func (s *Sender) RecordLookup(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
-// Leave marks the sender as evicted, and returns and resets its counters. If it sends again, Back returns true once.
-func (s *Sender) Leave() SenderStatus {
+// Evict marks the sender as evicted, and returns and resets its counters. If it sends again, Back returns true once.
+func (s *Sender) Evict() SenderStatus {
 	s.evicted.Store(true)
 	out := s.Status()
 	for _, c := range []struct {
 		counter *atomic.Uint64
 		was     uint64
-	}{{&s.lines, out.Lines}, {&s.bytes, out.Bytes}, {&s.shed, out.Shed}, {&s.cut, out.Cut}, {&s.unread, out.Unread}} {
+	}{{&s.lines, out.Lines}, {&s.bytes, out.Bytes}, {&s.shed, out.Shed}, {&s.truncated, out.Cut}, {&s.unmatched, out.Unread}} {
 		c.counter.Add(-c.was)
 	}
 	s.lastSent.Store(0)
@@ -171,11 +171,13 @@ func (s *Sender) Leave() SenderStatus {
 	return out
 }
 
-// Left reports whether the sender was evicted. A caller that has cached it should look it up again.
-func (s *Sender) Left() bool { return s.evicted.Load() }
+// IsEvicted reports whether the sender was evicted. A caller that has cached it should look it up again.
+func (s *Sender) IsEvicted() bool { return s.evicted.Load() }
 
-// Back clears the evicted mark and reports whether it was set, in which case the sender must be tracked again.
-func (s *Sender) Back() bool { return s.evicted.Load() && s.evicted.CompareAndSwap(true, false) }
+// ClearEvicted clears the evicted mark and reports whether it was set, in which case the sender must be tracked again.
+func (s *Sender) ClearEvicted() bool {
+	return s.evicted.Load() && s.evicted.CompareAndSwap(true, false)
+}
 
 // Add adds another sender's counters to s.
 func (s *SenderStatus) Add(status SenderStatus) {
@@ -198,5 +200,5 @@ func (s *SenderStatus) Add(status SenderStatus) {
 	}
 }
 
-// Forget halves the recorded longest pause, so that one long night does not count forever. It is called once a day.
-func (s *Sender) Forget() { s.longestGap.Store(s.longestGap.Load() / 2) }
+// DecayLongestGap halves the recorded longest pause, so that one long night does not count forever. It is called once a day.
+func (s *Sender) DecayLongestGap() { s.longestGap.Store(s.longestGap.Load() / 2) }

@@ -36,7 +36,7 @@ func Serve(
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	in.Listening(l.Addr())
-	limited := Guard(in, l)
+	limited := LimitConnections(in, l)
 	for {
 		conn, err := limited.Accept()
 		if err != nil {

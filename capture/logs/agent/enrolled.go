@@ -28,7 +28,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	}
 	from := c.running.Sender(host, netip.Addr{})
 	out := c.running.Open(logs.Wait)
-	from.Ends() // an idle host still checks in, and missed check-ins reveal its absence
+	from.MarkFinite() // an idle host still checks in, and missed check-ins reveal its absence
 	var r event.Reader
 	for rest, unpacked := bytes.NewReader(batches), 0; ; {
 		text, err := readEvents(rest)

@@ -23,7 +23,7 @@ func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
 	from := in.Sender("journal", netip.Addr{})
 	waiting := 0
 	for {
-		if waiting > 0 && (lines.Waiting() == 0 || waiting >= maxEntriesPerCommit) {
+		if waiting > 0 && (lines.Buffered() == 0 || waiting >= maxEntriesPerCommit) {
 			if err := out.Commit(ctx); err != nil {
 				return err
 			}

@@ -207,7 +207,7 @@ func (o *out) add(from *logs.Sender, text string) error {
 	if full && o.whenFull == logs.Refuse {
 		return logs.ErrFull
 	}
-	from.Took(len(text), time.Now().UnixNano())
+	from.CountLine(len(text), time.Now().UnixNano())
 	o.in.update(func() { o.in.lines = append(o.in.lines, from.Name+"|"+text) })
 	o.uncommitted++
 	return nil

@@ -87,4 +87,4 @@ func stripReservedFields(e *event.Event, kind string) {
 
 // setLineAndTime turns a sender's document into a log event by choosing the members that hold the log line and the
 // time.
-func setLineAndTime(e *event.Event, doc []byte) { logs.Settle(e, doc) }
+func setLineAndTime(e *event.Event, doc []byte) { logs.AddTimeAndOriginal(e, doc) }

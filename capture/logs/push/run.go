@@ -56,7 +56,7 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 	s.in.Listening(l.Addr())
 	ended := make(chan error, 1)
 	go func() {
-		limited := logs.Guard(s.in, l)
+		limited := logs.LimitConnections(s.in, l)
 		if s.http.TLSConfig != nil {
 			ended <- s.http.ServeTLS(limited, "", "")
 		} else {

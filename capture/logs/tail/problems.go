@@ -45,7 +45,7 @@ func (f *follower) recordProblem(name string, p problem, err error) {
 	f.in.Log().Warn("a file cannot be read", "path", name, "error", err)
 	// Count the problem in the statistics that the input keeps for this file.
 	from := f.in.Sender(name, netip.Addr{})
-	from.Ends()
+	from.MarkFinite()
 	from.Malformed("unreadable file", []byte(p.reason), time.Now())
 }
 

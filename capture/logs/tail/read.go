@@ -167,9 +167,9 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
 		part.Fields = string(record)
 	}
-	if part.sender == nil || part.sender.Left() {
+	if part.sender == nil || part.sender.IsEvicted() {
 		part.sender = f.in.Sender(part.name(), netip.Addr{})
-		part.sender.Ends()
+		part.sender.MarkFinite()
 		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line
 			if err := f.out.Line(part.sender, []byte(part.Fields)); err != nil {
 				return err

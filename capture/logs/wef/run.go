@@ -47,7 +47,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		ErrorLog:       slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
-	err = server.Serve(tls.NewListener(logs.Guard(in, l), tlsConfig))
+	err = server.Serve(tls.NewListener(logs.LimitConnections(in, l), tlsConfig))
 	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
 		return nil
@@ -122,9 +122,9 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 	case actionEvents:
 		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
 	case actionHeartbeat:
-		from.Heard(time.Now())
+		from.RecordLookup(time.Now())
 	case actionDroppedEvents:
-		from.Dropped(1)
+		from.CountDropped(1)
 	default: // End or SubscriptionEnd
 		return "", nil
 	}

@@ -98,11 +98,11 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 		return nil
 	}
 	if result == logread.Unparsed {
-		from.Unread()
+		from.CountUnparsed()
 	}
 	// a flow's time is its start, so it says nothing about the sender's clock
 	if e.Time != 0 && e.Class != event.ClassTraffic {
-		from.Dated(time.Unix(0, e.Time), now, w.reader.AssumedZone())
+		from.RecordTimestamp(time.Unix(0, e.Time), now, w.reader.AssumedZone())
 	}
 	return w.countAndAdd(from, len(raw), now)
 }
@@ -202,7 +202,7 @@ func (w *worker) flushBatch() error {
 	if err != nil {
 		w.lostBatches++
 		for _, s := range w.senders {
-			s.Dropped(1)
+			s.CountDropped(1)
 		}
 		if w.blocking {
 			return err

@@ -177,7 +177,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			c.saveOwners()
 		case <-decay.C:
 			// Forget halves each sender's longest recorded pause, so that one long gap does not count forever.
-			c.eachSender(func(s *logs.Sender) { s.Forget() })
+			c.eachSender(func(s *logs.Sender) { s.DecayLongestGap() })
 		}
 	}
 }
@@ -234,9 +234,9 @@ func (c *Collector) checkSilentSenders(now time.Time) {
 
 // countLine counts a line for its sender.
 func (c *Collector) countLine(from *logs.Sender, size int, now int64) {
-	from.Took(size, now)
+	from.CountLine(size, now)
 	// Back reports whether the sender had been dropped as silent. If so, track it again.
-	if from.Back() {
+	if from.ClearEvicted() {
 		for _, in := range c.list() {
 			if in.Name == from.Input {
 				in.restoreSender(from)

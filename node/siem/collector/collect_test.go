@@ -333,7 +333,7 @@ func TestSilentSendersMakeRoom(t *testing.T) {
 		}
 	}
 	device, file := in.Sender("fw", netip.Addr{}), in.Sender("/var/log/app-20261217.log", netip.Addr{})
-	file.Ends()
+	file.MarkFinite()
 	send(device, 9)
 	send(file, 9)
 	for i := range sendersMax { // with invented addresses

@@ -138,7 +138,7 @@ func (in *input) Standby(standby bool) {
 		in.err = nil
 		in.unreadable = nil
 		for _, s := range in.senders { // their silence on this node is expected
-			in.forgotten.Add(s.Leave())
+			in.forgotten.Add(s.Evict())
 		}
 		clear(in.senders)
 		in.silent = nil
@@ -172,10 +172,10 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 		in.senders[name] = s
 		if name == overflowSender {
 			// The shared overflow sender is never reported as silent.
-			s.Ends()
+			s.MarkFinite()
 		}
 	}
-	s.Heard(time.Now())
+	s.RecordLookup(time.Now())
 	return s
 }
 
@@ -192,7 +192,7 @@ func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 			continue
 		}
 		expected := s.Expected()
-		status := s.Leave()
+		status := s.Evict()
 		delete(in.senders, key)
 		in.forgotten.Add(status)
 		if expected {

@@ -81,7 +81,7 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 		if err := o.Event(from, func(e *event.Event) error {
 			line = fmt.Sprintf(`{"message":"%s gw sshd[811]: %s"}`, time.Now().UTC().Format(time.Stamp), guess)
 			err := new(event.Reader).Object(e, []byte(line))
-			logs.Settle(e, []byte(line))
+			logs.AddTimeAndOriginal(e, []byte(line))
 			return err
 		}); err != nil {
 			t.Fatal(err)
