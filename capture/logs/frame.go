@@ -79,6 +79,7 @@ func (f *Frames) detectFraming() (Framing, error) {
 			return Unknown, err
 		}
 		switch c := b[n-1]; {
+		// This may still be a length prefix, so look at the next byte.
 		case c >= '0' && c <= '9' && n <= maxLengthDigits:
 		case c == ' ' && n > 1:
 			b, err = f.r.Peek(n + 1)
@@ -178,6 +179,7 @@ func (f *Frames) readSlice() ([]byte, error) {
 		_, err := f.r.Peek(searched + 1)
 		b, _ := f.r.Peek(f.r.Buffered())
 		end := messageEnd(b, searched)
+		// Without a terminator, return the buffered bytes with the read error, or else wait for more.
 		if end == 0 && err != nil {
 			end = len(b)
 		} else if err = nil; end == 0 {

@@ -76,6 +76,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	h.Message = h.parseProgram(rest)
 	if h.Host == nil {
 		h.Level = levelIn(rest)
+		// A tag such as "ERROR:" is the level, not the name of a program.
 		if h.PID == nil && isLevel(h.Program) {
 			h.Program = nil
 			h.Message = rest

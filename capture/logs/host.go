@@ -75,6 +75,8 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 		return rest
 	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
+	// A program tag marks syslog if the date has an offset, the tag has a process ID or names a system program, or the
+	// word contains a digit. So does a known untagged syslog message.
 	case hasProgramTag &&
 		(hasOffset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
 		isUntaggedSyslog(rest):
@@ -183,6 +185,7 @@ func levelIn(b []byte) []byte {
 		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' { // Monolog's channel.LEVEL
 			word = word[dot+1:]
 		}
+		// A last byte outside a to z means that the word is in capitals or in Chinese.
 		if last := rest[end-1]; isLevel(word) && (n == 0 || bracket || last < 'a' || last > 'z') {
 			return word
 		}

@@ -64,7 +64,7 @@ func (s *Sender) CountLine(size int, now int64) {
 // CountDropped counts lines that were dropped for lack of capacity.
 func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
 
-// Cut counts a line that was longer than FrameMax.
+// Cut counts a line that was truncated because it was longer than FrameMax.
 func (s *Sender) Cut() { s.truncated.Add(1) }
 
 // CountUnparsed counts a line that matched no mapping pack.
@@ -153,7 +153,8 @@ func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1
 // RecordLookup records that the sender was looked up at now.
 func (s *Sender) RecordLookup(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
-// Evict marks the sender as evicted, and returns and resets its counters. If it sends again, Back returns true once.
+// Evict marks the sender as evicted, and returns and resets its counters. If it sends again, ClearEvicted returns true
+// once.
 func (s *Sender) Evict() SenderStatus {
 	s.evicted.Store(true)
 	out := s.Status()
@@ -200,5 +201,6 @@ func (s *SenderStatus) Add(status SenderStatus) {
 	}
 }
 
-// DecayLongestGap halves the recorded longest pause, so that one long night does not count forever. It is called once a day.
+// DecayLongestGap halves the recorded longest pause, so that one long night does not count forever. It is called once a
+// day.
 func (s *Sender) DecayLongestGap() { s.longestGap.Store(s.longestGap.Load() / 2) }

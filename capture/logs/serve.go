@@ -113,7 +113,7 @@ func Peer(a net.Addr) netip.Addr {
 	return netip.Addr{}
 }
 
-// CheckListen accepts IP:port.
+// CheckListen validates a listen address of the form IP:port. It returns a description of the problem, or "".
 func CheckListen(s string) string {
 	if _, err := netip.ParseAddrPort(s); err != nil {
 		return "is not an address to listen at; write IP:port, such as 0.0.0.0:514"
@@ -121,7 +121,7 @@ func CheckListen(s string) string {
 	return ""
 }
 
-// CheckReach accepts host:port.
+// CheckReach validates a remote address of the form host:port. It returns a description of the problem, or "".
 func CheckReach(s string) string {
 	host, port, err := net.SplitHostPort(s)
 	if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {

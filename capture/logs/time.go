@@ -30,6 +30,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			return t, true, n
 		}
 		d.year = s.number(4)
+		// The first number does not have exactly four digits, so it is not a full year. Try the other numeric forms.
 		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
 			s.at = 0
 			d = (date{})
@@ -96,6 +97,7 @@ func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
 	for y := year; y > year-maxLeapYearGap; y-- {
+		// February 29 exists only in a leap year.
 		if t := day(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
 			return t
 		}
