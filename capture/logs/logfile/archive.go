@@ -25,9 +25,9 @@ const (
 	memoryMax = 128 << 20 // bytes for a zstd window, or for a zip file that is read from a stream
 )
 
-// Packing returns the name of the compression or archive format of a file that begins with head, or "" if there is
+// ArchiveFormat returns the name of the compression or archive format of a file that begins with head, or "" if there is
 // none. head must hold the first 512 bytes, or all of a shorter file.
-func Packing(head []byte) string {
+func ArchiveFormat(head []byte) string {
 	has := func(at int, magic string) bool { return len(head) >= at && bytes.HasPrefix(head[at:], []byte(magic)) }
 	switch {
 	case has(0, "\x1f\x8b"):
@@ -104,7 +104,7 @@ func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		format := Packing(head)
+		format := ArchiveFormat(head)
 		if format == "" {
 			return b, nil
 		}

@@ -88,7 +88,7 @@ func detectForm(src io.Reader) (io.Reader, Form, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, Form{}, err
 		}
-		if n := Hole(head); n > 0 {
+		if n := LeadingNULs(head); n > 0 {
 			_, _ = b.Discard(n) // cannot fail, as the bytes are buffered
 			continue
 		}

@@ -41,7 +41,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	}
 	s.Entry = stat(s.file, e)
 	s.parts = []*filePart{{size: s.Size}}
-	s.packed = logfile.Packing(head) != ""
+	s.packed = logfile.ArchiveFormat(head) != ""
 	if s.packed {
 		s.parts, err = listMembers(s)
 		if err != nil {
@@ -126,7 +126,7 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 		if err != nil {
 			return nil, err
 		}
-		hole := logfile.Hole(head)
+		hole := logfile.LeadingNULs(head)
 		if hole == 0 {
 			break
 		}
