@@ -46,10 +46,11 @@ var (
 	windowsXML = regexp.MustCompile(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
 )
 
-// LeadingNULs returns the number of leading NUL bytes in b, rounded down to an even number so that UTF-16 stays aligned.
+// LeadingNULs returns the number of leading NUL bytes in b, rounded down to an even number so that UTF-16 stays
+// aligned.
 func LeadingNULs(b []byte) int { return (len(b) - len(bytes.TrimLeft(b, "\x00"))) &^ 1 }
 
-// Detect determines the Form of a file from its first HeadBytes bytes after any leading NUL bytes (see LeadingNULs).
+// Detect determines the Form of a file from its first HeadBytes bytes after any leading NUL bytes.
 func Detect(head []byte) (Form, error) {
 	if bytes.HasPrefix(head, []byte("ElfFile\x00")) {
 		return Form{}, errEVTX

@@ -185,6 +185,7 @@ func (s *Splitter) hasPrefix(data []byte, text string) bool {
 	return true
 }
 
+// index is like bytes.Index for an ASCII string in the file's encoding.
 func (s *Splitter) index(data []byte, text string) int {
 	if !s.Form.isUTF16 {
 		return bytes.Index(data, []byte(text))
