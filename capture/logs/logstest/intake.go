@@ -97,8 +97,8 @@ func (in *Intake) wait(description string, ready func() bool) {
 	}
 }
 
-// At waits until the input is listening, and returns its address.
-func (in *Intake) At() (addr string) {
+// WaitForAddr waits until the input is listening, and returns its address.
+func (in *Intake) WaitForAddr() (addr string) {
 	in.t.Helper()
 	in.wait("address", func() bool {
 		if len(in.addrs) > 0 {

@@ -77,7 +77,7 @@ func sample() []byte {
 func TestEveryVersion(t *testing.T) {
 	in := logstest.New(t)
 	in.Start(&Config{Listen: "127.0.0.1:0"})
-	conn, err := net.Dial("udp", in.At())
+	conn, err := net.Dial("udp", in.WaitForAddr())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -50,7 +50,7 @@ func start(t *testing.T, c *Config) (*logstest.Intake, string) {
 	in := logstest.New(t)
 	c.Listen = "127.0.0.1:0"
 	in.Start(c)
-	return in, "http://" + in.At()
+	return in, "http://" + in.WaitForAddr()
 }
 
 // wants checks that each answer's event holds all of its texts.

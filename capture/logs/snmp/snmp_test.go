@@ -62,14 +62,14 @@ func TestTraps(t *testing.T) {
 		{Name: "1.3.6.1.2.1.2.2.1.2.7", Type: gosnmp.OctetString, Value: "端口7"},
 		{Name: "1.3.6.1.4.1.9.9.1", Type: gosnmp.Integer, Value: 42},
 	}
-	send(t, client(t, in.At()), gosnmp.SnmpTrap{Variables: linkDown})
+	send(t, client(t, in.WaitForAddr()), gosnmp.SnmpTrap{Variables: linkDown})
 	in.Lines(1)
 
-	inform := client(t, in.At()) // sent until it is answered
+	inform := client(t, in.WaitForAddr()) // sent until it is answered
 	send(t, inform, gosnmp.SnmpTrap{Variables: linkDown, IsInform: true})
 	in.Lines(2)
 
-	v1 := client(t, in.At())
+	v1 := client(t, in.WaitForAddr())
 	v1.Version = gosnmp.Version1
 	send(t, v1, gosnmp.SnmpTrap{
 		Enterprise:   "1.3.6.1.4.1.2011",
@@ -80,7 +80,7 @@ func TestTraps(t *testing.T) {
 	})
 	in.Lines(3)
 
-	v3 := client(t, in.At())
+	v3 := client(t, in.WaitForAddr())
 	v3.Version, v3.SecurityModel, v3.MsgFlags = gosnmp.Version3, gosnmp.UserSecurityModel, gosnmp.AuthPriv
 	v3.SecurityParameters = &gosnmp.UsmSecurityParameters{
 		UserName:                 "ops",
@@ -112,10 +112,10 @@ func TestTraps(t *testing.T) {
 			}
 		}
 	}
-	stranger := client(t, in.At())
+	stranger := client(t, in.WaitForAddr())
 	stranger.Community = "public"
 	send(t, stranger, gosnmp.SnmpTrap{Variables: linkDown})
-	send(t, client(t, in.At()), gosnmp.SnmpTrap{Variables: linkDown})
+	send(t, client(t, in.WaitForAddr()), gosnmp.SnmpTrap{Variables: linkDown})
 	if got := in.Lines(5); len(got) != 5 {
 		t.Errorf("a stranger's trap was taken: %q", got[5:])
 	}

@@ -58,7 +58,7 @@ func TestASenderThatWritesAndClosesAtOnceLosesNothing(t *testing.T) {
 	in := logstest.New(t)
 	config := startTLS(t, in)
 	for i := range connections {
-		raw := dial(t, "tcp", in.At()).(*net.TCPConn)
+		raw := dial(t, "tcp", in.WaitForAddr()).(*net.TCPConn)
 		if err := raw.SetNoDelay(false); err != nil { // the default of other languages: lines wait in the socket
 			t.Fatal(err)
 		}

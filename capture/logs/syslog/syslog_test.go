@@ -29,7 +29,7 @@ func TestDatagrams(t *testing.T) {
 	var want []string
 	for i := range 8 { // several senders' ports, so that several sockets are met
 		line := fmt.Sprintf("<13>line %d", i)
-		if _, err := dial(t, "udp", in.At()).Write([]byte(line + "\n")); err != nil {
+		if _, err := dial(t, "udp", in.WaitForAddr()).Write([]byte(line + "\n")); err != nil {
 			t.Fatal(err)
 		}
 		want = append(want, "127.0.0.1|"+line)
@@ -44,9 +44,9 @@ func TestDatagrams(t *testing.T) {
 func TestStream(t *testing.T) {
 	in := logstest.New(t)
 	in.Start(&Config{Listen: "127.0.0.1:0", Protocol: TCP})
-	fmt.Fprint(dial(t, "tcp", in.At()), "<1>a\n<2>b\n")
+	fmt.Fprint(dial(t, "tcp", in.WaitForAddr()), "<1>a\n<2>b\n")
 	in.Lines(2)
-	fmt.Fprint(dial(t, "tcp", in.At()), "4 <3>cjunk\n6 <4>d\ne")
+	fmt.Fprint(dial(t, "tcp", in.WaitForAddr()), "4 <3>cjunk\n6 <4>d\ne")
 	got := in.Lines(4)
 	if want := []string{
 		"127.0.0.1|<1>a", "127.0.0.1|<2>b", "127.0.0.1|<3>c", "127.0.0.1|<4>d\ne",
@@ -61,7 +61,7 @@ func TestStream(t *testing.T) {
 func TestRELPAnswersWhatIsCommitted(t *testing.T) {
 	in := logstest.New(t)
 	in.Start(&Config{Listen: "127.0.0.1:0", Protocol: RELP})
-	conn := dial(t, "tcp", in.At())
+	conn := dial(t, "tcp", in.WaitForAddr())
 	r := bufio.NewReader(conn)
 	f := func(send string, want ...string) {
 		t.Helper()

@@ -61,7 +61,7 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 				TLSClientConfig:   &tls.Config{Certificates: proof, InsecureSkipVerify: true},
 			},
 		}
-		res, err := client.Post("https://"+in.At()+"/wsman/SubscriptionManager/WEC",
+		res, err := client.Post("https://"+in.WaitForAddr()+"/wsman/SubscriptionManager/WEC",
 			"application/soap+xml;charset=UTF-16", bytes.NewReader(body))
 		if err != nil && status == 0 {
 			return
@@ -81,7 +81,7 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 	}
 	post(nil, 200)
 	post(sent(actionEnumerate), 200, `<Select Path="Security">*</Select>`, fmt.Sprintf("%X", sha1.Sum(der)),
-		"https://"+in.At()+"/wsman/subscriptions/")
+		"https://"+in.WaitForAddr()+"/wsman/subscriptions/")
 	in.SetFull(true)
 	if post(sent(actionEvents, "PC1"), 503); len(in.Positions()) > 0 {
 		t.Error("the bookmark has moved past what was not stored")
