@@ -22,7 +22,8 @@ const (
 	elementProbability      = 311
 
 	scopeInterface = 2 // NetFlow v9 numbers scopes separately from elements
-	optionCost     = 64
+	// optionCost is the memory, in bytes, that is charged for one stored option.
+	optionCost = 64
 )
 
 // samplerKey identifies the scope of a sampling rate. If element is 0, the scope is the whole observation domain.
@@ -42,6 +43,7 @@ type exporterOptions struct {
 func findElement(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 	for _, f := range list {
 		for _, want := range elements {
+			// PenProvided marks a vendor-specific element, which has a private enterprise number.
 			if b, ok := f.Value.([]byte); f.Type == want && ok && !f.PenProvided && len(b) > 0 {
 				return decodeUint(b), true
 			}
@@ -109,6 +111,7 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 		keys = append(keys, samplerKey{domain, elementSamplerID, id})
 	}
 	if port, ok := findElement(r.ScopesValues, ingress); ok && port != 0 {
+		// The rate applies to one interface, and not to the whole domain.
 		keys[0] = samplerKey{domain, elementIngress, port}
 	}
 	for _, key := range keys {

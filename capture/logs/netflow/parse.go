@@ -107,6 +107,7 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 	rate = setSamplingRate(e, rate)
 	for _, f := range list {
 		b, ok := f.Value.([]byte)
+		// Skip empty fields, and vendor-specific ones (those with a private enterprise number).
 		if !ok || f.PenProvided || len(b) == 0 {
 			continue
 		}
@@ -194,6 +195,7 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 	case event.TypeMAC:
 		e.MAC(name, net.HardwareAddr(b))
 	case event.TypeUint:
+		// Only byte and packet counts are scaled by the sampling rate.
 		if name != event.SourceBytes && name != event.SourcePackets && name != event.DestinationBytes &&
 			name != event.DestinationPackets {
 			rate = 1

@@ -60,6 +60,7 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 			empty++
 		}
 	}
+	// Reject a template in which half or more of the fields have no length.
 	if 2*empty >= len(fields) {
 		return errors.New("a template whose records have no length")
 	}
