@@ -158,7 +158,7 @@ func (b *body) readSnappy(r io.Reader) ([]byte, error) {
 	if err := b.reservation.reserveMemory(n); err != nil {
 		return nil, err
 	}
-	// Decode also accepts S2 repeats, which expand five bytes to megabytes
+	// DecodeStrict is used because Decode also accepts S2 repeats, which expand five bytes to megabytes.
 	text, err := snappy.DecodeStrict(nil, packed)
 	if err != nil {
 		return nil, fmt.Errorf("%w: snappy: %w", errMalformed, err)

@@ -107,7 +107,7 @@ const (
 func readBulk(req *request) error {
 	var p fastjson.Parser
 	req.bulkResults = []byte{}
-	// orphan: the previous line was a malformed action, so this one may be its document
+	// orphan is set if the previous line was a malformed action, so that this one may be its document.
 	sawAction, orphan := false, false
 	for {
 		line, err := req.body.readLine()

@@ -53,6 +53,7 @@ func newServer(in logs.Intake, t tokens) *server {
 }
 
 func (s *server) run(ctx context.Context, l net.Listener) error {
+	// Report the bound address to the node.
 	s.in.Listening(l.Addr())
 	ended := make(chan error, 1)
 	go func() {

@@ -89,6 +89,7 @@ func (re *request) writeAndCommit() error {
 		}
 	}
 	for range re.truncated {
+		// Cut counts a truncated line.
 		re.from.Cut()
 	}
 	// the outcome matters even if the sender has disconnected
