@@ -18,7 +18,7 @@ import (
 
 const dialTimeout = 20 * time.Second
 
-// share implements tail.Place.
+// share lists and opens the files of an SMB share. It implements tail.Place.
 type share struct {
 	conn  net.Conn
 	files *smb2.Share
@@ -56,7 +56,7 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 		login.User = user
 	}
 	dialer := smb2.Dialer{Initiator: login, Negotiator: smb2.Negotiator{RequireMessageSigning: true}}
-	// the library also reads between polls
+	// The timeout must outlast the poll interval (c.Every), because the library also reads between polls.
 	session, err := dialer.DialConn(ctx, &transport{Conn: conn, timeout: c.Every + time.Minute}, c.Address)
 	if err != nil {
 		return nil, err
