@@ -72,6 +72,7 @@ func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 		switch strings.TrimPrefix(v.Name, ".") {
 		case trapOID:
 			oid = strings.TrimPrefix(formatValue(v.Value), ".")
+		// The enterprise variable is left out.
 		case enterpriseOID:
 		default:
 			rest = append(rest, v)
