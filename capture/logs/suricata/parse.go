@@ -100,6 +100,7 @@ func (r *reader) read(line []byte, e *event.Event) error {
 	}
 	o.Del("event_type")
 	o.Del("timestamp")
+	// Add the remaining members. Those in fieldNames go to their mapped fields, and the others get the prefix.
 	fieldNames.Members(e, "suricata.", o)
 	return nil
 }
