@@ -57,7 +57,7 @@ func (f *remoteFiles) List() (out []tail.Entry, err error) {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range f.paths {
-		names, err := f.client.Glob(tail.Around(pattern))
+		names, err := f.client.Glob(tail.WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}

@@ -75,7 +75,7 @@ func (s *share) List() (out []tail.Entry, err error) {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {
-		names, err := fs.Glob(globFS{s.files}, tail.Around(pattern))
+		names, err := fs.Glob(globFS{s.files}, tail.WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}

@@ -73,7 +73,7 @@ func listMembers(s *source) (parts []*filePart, err error) {
 
 // content returns a reader for the decompressed bytes of a part.
 func (s *source) content(part *filePart) io.ReaderAt {
-	if !s.packed {
+	if !s.isArchive {
 		return s.file
 	}
 	if part.unpacked == nil {

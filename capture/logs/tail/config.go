@@ -124,7 +124,7 @@ type localFiles []string
 // List implements Place.
 func (l localFiles) List() (out []Entry, err error) {
 	for _, pattern := range l {
-		names, err := filepath.Glob(Around(pattern))
+		names, err := filepath.Glob(WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}

@@ -19,7 +19,7 @@ var errReplaced = errors.New("the file was replaced")
 // startFollowing opens a new file. If its content matches a retired mark, the saved read state of a file that has
 // disappeared, reading resumes there.
 func (f *follower) startFollowing(e Entry) (err error) {
-	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), moved: e.Rotated}
+	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
 	if f.adoptFinishedArchive(s) {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		return err
 	}
 	defer func() {
-		if f.known[e.ID] != s || s.packed {
+		if f.known[e.ID] != s || s.isArchive {
 			s.close()
 		}
 	}()
@@ -41,8 +41,8 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	}
 	s.Entry = stat(s.file, e)
 	s.parts = []*filePart{{size: s.Size}}
-	s.packed = logfile.ArchiveFormat(head) != ""
-	if s.packed {
+	s.isArchive = logfile.ArchiveFormat(head) != ""
+	if s.isArchive {
 		s.parts, err = listMembers(s)
 		if err != nil {
 			if w, ok := f.waiting[e.ID]; !ok || !w.sameSizeAndTime(e) {
@@ -84,7 +84,7 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 		return false
 	}
 	s.parts = parts
-	s.packed = true
+	s.isArchive = true
 	f.retired = slices.DeleteFunc(f.retired, isOwnMark)
 	f.known[s.ID] = s
 	return true
@@ -98,7 +98,7 @@ func (f *follower) locateParts(s *source) error {
 		part.ID = s.ID
 		part.Modified = s.Modified.UnixNano()
 		head, err := part.readHead(s.content(part))
-		if errors.Is(err, logfile.ErrUnreadable) && s.packed {
+		if errors.Is(err, logfile.ErrUnreadable) && s.isArchive {
 			f.reportContent(s.Path, part.name(), err)
 			part.unpacked = nil
 			continue
@@ -154,7 +154,7 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 	for _, other := range f.known {
 		// Skip the files that cannot be the original: archives, rotations of s itself, files of another log unless both
 		// have the same full head, and files that begin differently.
-		if other.packed || other.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
+		if other.isArchive || other.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
 			continue
 		}
 		theirs := other.parts[0]
@@ -228,7 +228,7 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	case alreadyRead || f.firstRun && f.rules.Start == End:
 		from = Mark{Offset: part.size}
 	case best >= 0 && best < len(f.retired):
-		s.moved = s.moved || from.Path != s.Path
+		s.wasRotated = s.wasRotated || from.Path != s.Path
 		f.retired = slices.Delete(f.retired, best, best+1)
 	}
 	if from.Offset == 0 {
@@ -285,7 +285,7 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 // they do not identify a copy.
 func (f *follower) isCommonHeader(s *source, part *filePart, offset int64) bool {
 	for _, other := range f.known {
-		if other.Path == s.unrotatedPath && !other.packed {
+		if other.Path == s.unrotatedPath && !other.isArchive {
 			ours, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
 			theirs, err := bytesBefore(other.file, offset)
 			return err == nil && offset >= headBytes && bytes.Equal(ours, theirs)

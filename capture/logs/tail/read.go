@@ -66,8 +66,8 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	}
 	// final means that the file will not grow: it is gone and does not continue under another name, it is in a complete
 	// archive, or it was rotated and has been idle for a while.
-	final := lastRead && !s.continued || s.packed && !part.partial ||
-		s.Path != s.unrotatedPath && s.moved && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
+	final := lastRead && !s.continued || s.isArchive && !part.partial ||
+		s.Path != s.unrotatedPath && s.wasRotated && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
 	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
 	for at := max(part.Offset, part.Lead); lastRead || part.Offset-startOffset < turnBytes; {
@@ -77,7 +77,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, err
 		}
-		if !s.packed { // verify after the read: the file may have been truncated during it
+		if !s.isArchive { // verify after the read: the file may have been truncated during it
 			modified := stat(s.file, s.Entry).Modified.UnixNano()
 			if err := part.verify(r); err != nil {
 				return false, err
@@ -107,7 +107,7 @@ func (p *filePart) verify(r io.ReaderAt) error {
 
 // refreshHead extends the head digest of a file that was shorter than headBytes.
 func (f *follower) refreshHead(s *source, part *filePart) error {
-	if s.packed || part.Length >= headBytes-1 {
+	if s.isArchive || part.Length >= headBytes-1 {
 		return nil
 	}
 	current := filePart{Mark: Mark{Lead: part.Lead}}

@@ -39,8 +39,8 @@ func Match(pattern, file string) (matches, rotated bool) {
 	return rotated, rotated
 }
 
-// Around returns a wider glob pattern that matches every file that Match can accept for pattern.
-func Around(pattern string) string {
+// WidenGlob returns a wider glob pattern that matches every file that Match can accept for pattern.
+func WidenGlob(pattern string) string {
 	dir, name := path.Split(path.Clean(pattern))
 	return dir + name[:len(name)-len(variablePart.FindString(name))] + "*"
 }

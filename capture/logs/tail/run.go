@@ -80,12 +80,12 @@ type source struct {
 	Entry
 	unrotatedPath string
 	file          File // an archive is open only while it is read
-	packed        bool
+	isArchive     bool
 	parts         []*filePart // one, unless it is an archive
 	idlePolls     int         // polls since the file changed
 	continued     bool        // it may continue under a rotated name, where its last line can still be completed
 	draining      bool        // it has disappeared, and is being read for the last time
-	moved         bool        // it was rotated, rather than just named after a date
+	wasRotated    bool        // it was rotated, rather than just named after a date
 }
 
 func (s *source) close() {
@@ -226,7 +226,7 @@ func (f *follower) poll() (more bool, err error) {
 	f.firstRun = false
 	unpacking := false // one archive at a time, to limit memory use
 	for _, s := range f.sources() {
-		if s.packed && unpacking {
+		if s.isArchive && unpacking {
 			continue
 		}
 		hasMore, err := f.readBatch(s)
@@ -234,7 +234,7 @@ func (f *follower) poll() (more bool, err error) {
 			return false, err
 		}
 		more = more || hasMore
-		unpacking = unpacking || hasMore && s.packed
+		unpacking = unpacking || hasMore && s.isArchive
 	}
 	if f.dirty || f.journalPointSaved {
 		return more, f.savePosition(f.emitted)
@@ -264,7 +264,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 	if changed {
 		s.idlePolls = 0
 	}
-	if s.packed && (changed || e.ID == "") {
+	if s.isArchive && (changed || e.ID == "") {
 		return errReplaced
 	}
 	if e.ID == "" {
@@ -272,7 +272,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 	}
 	if e.Path != s.Path {
 		s.unrotatedPath = unrotatedPath(e.Path)
-		s.moved = true
+		s.wasRotated = true
 		f.dirty = true
 		for _, part := range s.parts {
 			part.Path = e.Path
@@ -280,10 +280,10 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		}
 	}
 	s.Entry = e
-	if s.packed {
+	if s.isArchive {
 		return nil
 	}
-	k := s.parts[0]
+	firstPart := s.parts[0]
 	if e.ID == e.Path { // the open file may no longer be the one at this path
 		if s.idlePolls > maxIdlePolls {
 			return nil
@@ -292,7 +292,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		if err != nil {
 			return err
 		}
-		if err := k.verify(file); err != nil {
+		if err := firstPart.verify(file); err != nil {
 			_ = file.Close()
 			if errors.Is(err, errReplaced) {
 				return f.drain(s, listed)
@@ -302,7 +302,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		s.close()
 		s.file = file
 	}
-	if err := k.verify(s.file); err != nil || k.Length > 0 || !changed {
+	if err := firstPart.verify(s.file); err != nil || firstPart.Length > 0 || !changed {
 		return err
 	}
 	return errReplaced // it was empty; rediscover it in this poll
@@ -353,7 +353,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 	}
 	openFiles := 0
 	for _, s := range f.known {
-		if !s.packed {
+		if !s.isArchive {
 			openFiles++
 		}
 	}
@@ -374,7 +374,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 			}
 			f.resetProblems(e.Path)
 			switch err := f.startFollowing(e); {
-			case err == nil && !f.known[e.ID].packed:
+			case err == nil && !f.known[e.ID].isArchive:
 				openFiles++
 			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
 			case errors.Is(err, errDeferred):
@@ -394,7 +394,7 @@ var errTooMany = errors.New("there are more files than the 1024 that an input fo
 
 // readBatch reads the next batch from a file, or from the first unfinished part of an archive.
 func (f *follower) readBatch(s *source) (more bool, err error) {
-	if !s.packed {
+	if !s.isArchive {
 		part := s.parts[0]
 		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
@@ -418,17 +418,17 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 			return false, errReplaced
 		}
 	}
-	k := s.parts[i]
-	if k.Offset < k.size {
-		more, err = f.read(s, k, false)
+	current := s.parts[i]
+	if current.Offset < current.size {
+		more, err = f.read(s, current, false)
 		if err != nil {
-			k.unpacked = nil
+			current.unpacked = nil
 			return false, err
 		}
 	}
 	if !more {
-		k.Done = true
-		k.unpacked = nil
+		current.Done = true
+		current.unpacked = nil
 		f.dirty = true
 	}
 	return true, nil
