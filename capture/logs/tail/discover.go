@@ -16,8 +16,12 @@ var errDeferred = errors.New("not yet")
 // errReplaced means that a file no longer has the content that was read.
 var errReplaced = errors.New("the file was replaced")
 
-// startFollowing opens a new file. If its content matches a retired mark, the saved read state of a file that has
-// disappeared, reading resumes there.
+// startFollowing opens a new file. If its content matches a retired mark, reading resumes there.
+//
+// A Mark is the saved read state of a file, and is retired when the file disappears. It identifies the file by its
+// content: Lead is the number of leading NUL bytes, Head is the digest of the Length bytes after them, and Tail is the
+// digest of the bytes before the read Offset. Checks holds checksums at earlier checkpoints. A part is a plain file or
+// one member of an archive.
 func (f *follower) startFollowing(e Entry) (err error) {
 	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
 	if f.adoptFinishedArchive(s) {
@@ -68,6 +72,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 // adoptFinishedArchive takes over the marks of an unchanged, completely read archive without decompressing it again. It
 // reports whether it did.
 func (f *follower) adoptFinishedArchive(s *source) bool {
+	// Packed is the size of the archive that the mark belongs to.
 	isOwnMark := func(m Mark) bool {
 		return m.ID == s.ID && m.Packed == s.Size && m.Modified == s.Modified.UnixNano() && m.Packed > 0
 	}
@@ -204,6 +209,7 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	}
 	best := -1
 	for i, m := range marks {
+		// Skip a mark that does not match the head, lies beyond the end, or is no better than the best so far.
 		if !m.matchesHead(part, head) || m.Offset > part.size ||
 			best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != part.ID) {
 			continue
@@ -223,6 +229,7 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 		return err
 	}
 	switch {
+	// partial means that the archive is truncated, and may still be being written.
 	case alreadyRead && part.partial:
 		return errDeferred
 	case alreadyRead || f.firstRun && f.rules.Start == End:
@@ -234,6 +241,7 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	if from.Offset == 0 {
 		return nil
 	}
+	// Skip means that the offset is inside a truncated record, and Fields is the last W3C #Fields line.
 	part.Skip = from.Skip
 	part.Fields = from.Fields
 	part.Checks = from.Checks

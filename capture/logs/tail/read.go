@@ -18,7 +18,9 @@ const (
 	fieldsLine         = "#Fields:"
 )
 
-// filePart is the read state of a plain file, or of one member of an archive.
+// filePart is the read state of a plain file, or of one member of an archive. In its Mark, Offset is how far it has
+// been read, Lead is the number of leading NUL bytes, and Head is the digest of the Length bytes after them, by which
+// the file is recognized. Length is not the file's length.
 type filePart struct {
 	Mark
 	form   logfile.Form
@@ -47,8 +49,8 @@ type window struct {
 	start int64
 }
 
-// ReadAt implements io.ReaderAt. Bytes before the window read as NUL: any that were not part of a record belong to a
-// hole in the file.
+// ReadAt implements io.ReaderAt. Bytes before the window read as NUL. This is correct because the only earlier bytes
+// that are requested lie in a run of NUL bytes that reading has skipped.
 func (w window) ReadAt(p []byte, at int64) (int, error) {
 	hole := min(max(0, w.start-at), int64(len(p)))
 	clear(p[:hole])
@@ -64,8 +66,9 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
-	// final means that the file will not grow: it is gone and does not continue under another name, it is in a complete
-	// archive, or it was rotated and has been idle for a while.
+	// final means that the file will not grow. There are three cases: this is the last read and the file does not
+	// continue under another name; the file is in an archive that is not truncated; or it was rotated and has been idle
+	// for a while.
 	final := lastRead && !s.continued || s.isArchive && !part.partial ||
 		s.Path != s.unrotatedPath && s.wasRotated && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
 	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
@@ -88,6 +91,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 		if int64(n) <= at-start {
 			return false, nil
 		}
+		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
 		split.Quiet = atEOF && s.idlePolls >= maxIdlePolls
 		at, err = f.emitRecords(part, &split, window{f.buf[:n], start}, at, atEOF && final)
 		if err != nil || atEOF {
@@ -117,7 +121,7 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 	}
 	if part.Length == 0 && current.Length > 0 && !s.draining ||
 		part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
-		return errReplaced // an empty file may have become anything, such as a copy
+		return errReplaced // The head no longer matches, or an empty file now has content. That content may be a copy of another file, so the file must be discovered and checked again, unless this is its last read.
 	}
 	if err != nil && part.Offset == 0 {
 		return err
@@ -136,6 +140,7 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
 	recordEnd := part.Offset
 	for {
+		// Skip is set while the rest of a truncated record is being dropped.
 		skipping := split.Skip
 		n, record, truncated := split.Split(w.b[at-w.start:], ended)
 		if n == 0 {
@@ -169,6 +174,7 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	}
 	if part.sender == nil || part.sender.IsEvicted() {
 		part.sender = f.in.Sender(part.name(), netip.Addr{})
+		// A file is finite, so the sender's silence must not be reported.
 		part.sender.MarkFinite()
 		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line
 			if err := f.out.Line(part.sender, []byte(part.Fields)); err != nil {
@@ -188,6 +194,7 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 		defer part.sender.SetTag(0)
 	}
 	if truncated {
+		// Cut counts a truncated line.
 		part.sender.Cut()
 	}
 	return f.out.Line(part.sender, record)

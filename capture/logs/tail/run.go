@@ -105,8 +105,9 @@ type waitingFile struct {
 // follower reads the files of one place. A Mark is the read state of one file, and the position is the stored form of
 // all marks.
 type follower struct {
-	in               logs.Intake
-	out              logs.Out
+	in  logs.Intake
+	out logs.Out
+	// receipts reports which lines the node has already stored, to avoid duplicates after a crash. It may be nil.
 	receipts         logs.Receipts
 	reportUnreadable func([]logs.UnreadableFile)
 	place            Place
@@ -267,6 +268,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 	if s.isArchive && (changed || e.ID == "") {
 		return errReplaced
 	}
+	// The file is no longer listed.
 	if e.ID == "" {
 		return f.drain(s, listed)
 	}
@@ -302,6 +304,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		s.close()
 		s.file = file
 	}
+	// Length is the size of the head by which the file is recognized, and is 0 for an empty file.
 	if err := firstPart.verify(s.file); err != nil || firstPart.Length > 0 || !changed {
 		return err
 	}
