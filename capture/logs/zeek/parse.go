@@ -70,7 +70,7 @@ var fieldNames = logs.Names{
 
 // columns holds the header of a tab-separated log.
 type columns struct {
-	log          string
+	logName      string
 	names        []string
 	separator    string
 	setSeparator string // between the items of a list
@@ -115,7 +115,7 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 	if len(c.names) == 0 {
 		return fmt.Errorf("read %s: it has no #fields", file)
 	}
-	logName := logNameOf(c.log, file)
+	logName := logNameOf(c.logName, file)
 	initEvent(e, logName, line)
 	columnIndex := 0
 	for value := range strings.SplitSeq(string(line), c.separator) {
@@ -161,7 +161,7 @@ func (c *columns) parseHeaderLine(line []byte) {
 	case "#unset_field":
 		c.unset = rest
 	case "#path":
-		c.log = rest
+		c.logName = rest
 	case "#fields":
 		c.names = strings.Split(rest, c.separator)
 	}
