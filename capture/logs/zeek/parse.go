@@ -131,6 +131,7 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 		case strings.Contains(value, c.setSeparator) && isListColumn(logName, name):
 			e.Strs(fieldFor(e, logName, name), strings.Split(value, c.setSeparator))
 		default:
+			// Put converts the text to the field's type.
 			logs.Put(e, fieldFor(e, logName, name), []byte(unescape(value)))
 		}
 	}
