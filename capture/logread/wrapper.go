@@ -233,7 +233,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	// If a mapping pack recognizes the whole document, it is a record. If one recognizes the inner line, it is a
 	// wrapper.
 	r.applyPacksToDocument(doc, r.from.Pack, e)
-	if r.packs.Known() && r.packs.Structured() {
+	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
 	}
 	if isOnlyEnvelope(v) {
@@ -247,7 +247,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	}
 	r.applyPacks(line, r.from.Pack, e)
 	// Known means that a product-specific pack matched, rather than one that guesses.
-	if r.packs.Known() {
+	if r.packs.MatchedSpecificPack() {
 		return true
 	}
 	return r.isSubmittedDocument && !r.hasRecordFields(v, e)
@@ -292,7 +292,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 		}
 	}
 	// The document's own @timestamp wins, unless a product-specific mapping pack found a time with an explicit zone.
-	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.Known()) {
+	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.MatchedSpecificPack()) {
 		e.Time = layer.Time
 		r.assumedZone = nil
 	}
@@ -304,7 +304,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 				copyField(e, e.Name(name), layer, i)
 			}
 		}
-	} else if !r.packs.Known() {
+	} else if !r.packs.MatchedSpecificPack() {
 		overlay(e, layer, 0, event.EventOriginal)
 	}
 	r.addEnvelope(e)

@@ -14,13 +14,13 @@ import (
 // fields from them. It is selected by the program in the line's header, by a marker (an identifying substring), or, if
 // guess is set, as a last resort. It is immutable.
 type pack struct {
-	name     string
-	programs []string
-	markers  []string
-	begin    startPosition
-	guess    bool
-	device   bool // the pack sets observer.vendor, so the word after the date is a host name
-	zone     *time.Location
+	name       string
+	programs   []string
+	markers    []string
+	begin      startPosition
+	isFallback bool
+	device     bool // the pack sets observer.vendor, so the word after the date is a host name
+	zone       *time.Location
 
 	slots          []string // slot names, by slot number
 	patterns       []*pattern
@@ -254,7 +254,7 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "begin":
 		c.compileStartPosition(v)
 	case "guess":
-		p.guess = c.boolean(v)
+		p.isFallback = c.boolean(v)
 	case "zone":
 		c.compileZone(v)
 	case "need":

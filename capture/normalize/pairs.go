@@ -72,9 +72,9 @@ func (c *compiler) compilePairs(n yamlNode) step {
 
 // pairKey is a key found in the text. slot is 0 if the pack does not use the key, and value is the offset of its value.
 type pairKey struct {
-	name  []byte
-	slot  int
-	value int
+	name        []byte
+	slot        int
+	valueOffset int
 }
 
 func (p *pairsStep) source() int { return p.from }
@@ -189,7 +189,7 @@ func (s *pairScan) canKeyStartAfter(i int) bool {
 
 // keyAt parses a key at offset i, skipping repeated separators. spaced allows spaces in the key, and known requires a
 // key that the pack knows.
-func (s *pairScan) keyAt(i int, spaced, known bool) (pairKey, bool) {
+func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 	for i < len(s.text) {
 		if s.text[i] == ' ' || s.text[i] == '`' {
 			i++
@@ -199,13 +199,13 @@ func (s *pairScan) keyAt(i int, spaced, known bool) (pairKey, bool) {
 			break
 		}
 	}
-	spaced = spaced || s.pairSeparator[0] != ' '
+	allowSpaces = allowSpaces || s.pairSeparator[0] != ' '
 	for j := i; j < len(s.text) && j < i+keyMax; j++ {
 		c := s.text[j]
 		if n := s.assignOpLen(j); n > 0 {
-			return s.makeKey(i, j, j+n, known)
+			return s.makeKey(i, j, j+n, mustBeKnown)
 		}
-		if c == ' ' && !spaced {
+		if c == ' ' && !allowSpaces {
 			for j < len(s.text) && s.text[j] == ' ' {
 				j++
 			}
@@ -232,7 +232,7 @@ func (s *pairScan) assignOpLen(j int) int {
 	return 0
 }
 
-func (s *pairScan) makeKey(from, to, value int, known bool) (pairKey, bool) {
+func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey, bool) {
 	for to > from && s.text[to-1] == ' ' {
 		to--
 	}
@@ -258,12 +258,12 @@ func (s *pairScan) makeKey(from, to, value int, known bool) (pairKey, bool) {
 			}
 		}
 	}
-	return pairKey{name, slot, value}, slot != 0 || !known
+	return pairKey{name, slot, valueOffset}, slot != 0 || !mustBeKnown
 }
 
 // parseValue parses the value of k and the key that follows it.
 func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
-	i := k.value
+	i := k.valueOffset
 	if s.lengths {
 		i = s.skipLengthPrefix(i)
 	}
@@ -314,7 +314,7 @@ func (s *pairScan) findAltSeparator(k pairKey, from, to int) (span, pairKey, boo
 			return span{}, pairKey{}, false
 		}
 		at += n
-		if next, ok := s.keyAt(at+len(s.altSeparator), false, true); ok && next.value <= to {
+		if next, ok := s.keyAt(at+len(s.altSeparator), false, true); ok && next.valueOffset <= to {
 			return span{int32(from), int32(at)}, next, true
 		}
 	}
@@ -343,31 +343,31 @@ func (s *pairScan) skipLengthPrefix(i int) int {
 func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 	quote := s.text[i]
 	i++
-	closed, seen := -1, false
+	firstClose, sawQuote := -1, false
 	for j := i; ; j++ {
 		n := bytes.IndexByte(s.text[j:], quote)
 		if n < 0 {
 			break
 		}
 		j += n
-		seen = true
+		sawQuote = true
 		if next, ok := s.keyAt(j+1, true, false); ok && (next.slot != 0 || j+1 < len(s.text) && s.isSeparatorAt(j+1)) {
 			return span{int32(i), int32(j)}, next, true, true
 		}
 		if s.isOnlyTerminatorsFrom(j + 1) {
 			return span{int32(i), int32(j)}, pairKey{}, false, true
 		}
-		if closed < 0 && (s.isSeparatorAt(j+1) || s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))) {
-			closed = j
+		if firstClose < 0 && (s.isSeparatorAt(j+1) || s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))) {
+			firstClose = j
 		}
 	}
-	if closed >= 0 { // skip the text without a key that follows
-		if j := bytes.Index(s.text[closed+1:], unsafeBytes(s.pairSeparator)); j >= 0 {
-			next, more = s.keyAt(closed+1+j+len(s.pairSeparator), false, false)
+	if firstClose >= 0 { // skip the text without a key that follows
+		if j := bytes.Index(s.text[firstClose+1:], unsafeBytes(s.pairSeparator)); j >= 0 {
+			next, more = s.keyAt(firstClose+1+j+len(s.pairSeparator), false, false)
 		}
-		return span{int32(i), int32(closed)}, next, more, true
+		return span{int32(i), int32(firstClose)}, next, more, true
 	}
-	return span{int32(i), int32(len(s.text))}, pairKey{}, false, !seen
+	return span{int32(i), int32(len(s.text))}, pairKey{}, false, !sawQuote
 }
 
 func (s *pairScan) isSeparatorAt(j int) bool {

@@ -103,9 +103,9 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 // no time.
 func (r *Reader) AssumedZone() *time.Location { return r.state.assumedZone }
 
-// Known reports whether the last line matched a product-specific pack rather than one that guesses.
-func (r *Reader) Known() bool {
-	return r.last != nil && !slices.Contains(r.packs.current().guessingPacks, r.last)
+// MatchedSpecificPack reports whether the last line matched a product-specific pack rather than one that guesses.
+func (r *Reader) MatchedSpecificPack() bool {
+	return r.last != nil && !slices.Contains(r.packs.current().fallbackPacks, r.last)
 }
 
 // Structured reports whether the last line matched a pack for JSON or Windows events.
@@ -222,7 +222,7 @@ func (r *Reader) choosePack(s *Set) *pack {
 			}
 		}
 	}
-	for _, p := range s.guessingPacks {
+	for _, p := range s.fallbackPacks {
 		if ps.tryPack(p, ps.suffixOffset(ps.header.Body)) {
 			return p
 		}

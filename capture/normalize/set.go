@@ -40,8 +40,8 @@ func Builtin() []Source {
 	return list
 }
 
-// Directory returns the packs of a directory: its files that end in .yaml.
-func Directory(dir string) ([]Source, error) {
+// ReadDirectory returns the packs of a directory: its files that end in .yaml.
+func ReadDirectory(dir string) ([]Source, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("read mapping packs: %w", err)
@@ -66,7 +66,7 @@ type Set struct {
 	packs         []*pack
 	programs      map[string][]*pack
 	markers       markerFinder
-	guessingPacks []*pack
+	fallbackPacks []*pack
 }
 
 // Compile compiles packs into a Set. A later pack replaces an earlier one of the same name. All errors are reported
@@ -97,12 +97,12 @@ func Compile(sources []Source) (*Set, error) {
 		for _, m := range p.markers {
 			s.markers.add(m, p)
 		}
-		if p.guess {
-			s.guessingPacks = append(s.guessingPacks, p)
+		if p.isFallback {
+			s.fallbackPacks = append(s.fallbackPacks, p)
 		}
 	}
 	// Among the packs that guess, try those with programs or markers before the generic ones.
-	slices.SortStableFunc(s.guessingPacks, func(a, b *pack) int { return cmp.Compare(a.generality(), b.generality()) })
+	slices.SortStableFunc(s.fallbackPacks, func(a, b *pack) int { return cmp.Compare(a.generality(), b.generality()) })
 	return s, errors.Join(errs...)
 }
 
@@ -162,11 +162,11 @@ type About struct {
 	Guesses  bool     `json:"guesses"`  // tried when no other pack matches
 }
 
-// About describes all packs, sorted by name.
-func (s *Set) About() []About {
+// Describe describes all packs, sorted by name.
+func (s *Set) Describe() []About {
 	list := make([]About, 0, len(s.packs))
 	for _, p := range s.packs {
-		list = append(list, About{p.name, p.programs, p.markers, p.guess})
+		list = append(list, About{p.name, p.programs, p.markers, p.isFallback})
 	}
 	slices.SortFunc(list, func(a, b About) int { return cmp.Compare(a.Name, b.Name) })
 	return list

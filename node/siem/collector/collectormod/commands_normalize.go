@@ -70,7 +70,7 @@ func normalizePacksCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"},
+			return command.PrintAll(f, set.Describe(), []string{"pack", "programs", "markers"},
 				func(about normalize.About) []any {
 					markers := joinFirstFew(about.Markers, "  ")
 					if markers == "" && about.Guesses {
@@ -96,7 +96,7 @@ func joinFirstFew(list []string, sep string) string {
 func packSet(dir string) (*normalize.Set, error) {
 	sources := normalize.Builtin()
 	if dir != "" {
-		more, err := normalize.Directory(dir)
+		more, err := normalize.ReadDirectory(dir)
 		if err != nil {
 			return nil, err
 		}

@@ -21,7 +21,7 @@ type MappingPacks struct {
 func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 	b := &MappingPacks{Packs: normalize.NewPacks(nil)}
 	if cfg.Packs != "" {
-		more, err := normalize.Directory(cfg.Packs)
+		more, err := normalize.ReadDirectory(cfg.Packs)
 		if err != nil {
 			return nil, err
 		}
