@@ -8,7 +8,8 @@ import (
 )
 
 // cefStep parses CEF or LEEF: a header of values separated by "|", followed by key=value pairs. Both parts use
-// backslash escapes.
+// backslash escapes. The values are stored in slots, the named pieces of a line from which a mapping pack writes event
+// fields.
 type cefStep struct {
 	leef   bool
 	header []int // slots of the header values after the format version
@@ -78,6 +79,7 @@ func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, 
 		if end >= 0 && bytes.IndexByte(field, '=') < 0 {
 			size = end + 1
 		}
+		// The field holds either one character, or its code in the form x5E, 0x5E or \x5E.
 		digits := bytes.TrimPrefix(bytes.TrimPrefix(field, []byte("0")), []byte(`\`))
 		if utf8.RuneCount(field) == 1 {
 			delim = field
@@ -88,6 +90,7 @@ func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, 
 				delim = ps.scratch[start:]
 			}
 		}
+		// A declared tab counts only if the text really contains one.
 		if len(delim) > 0 && (delim[0] != '\t' || bytes.IndexByte(text[size:], '\t') >= 0) {
 			return delim, size
 		}
@@ -127,6 +130,7 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 			from.from + int32(valueStart),
 			from.from + int32(valueStart+len(bytes.TrimRight(text[valueStart:end], " \t"))),
 		}, escapes, delim)
+		// A key may fill a slot that the pack defines, but not a built-in one.
 		if slot := s.keys.get(name); slot >= firstPackSlot {
 			ps.setSlot(slot, v)
 		}
@@ -163,8 +167,9 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))
 }
 
-// unescapeCEF removes the backslash escapes from v. A backslash before a character that is not in escapes shows that
-// the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are removed.
+// unescapeCEF removes the backslash escapes from the span s. A backslash before a character that is not in escapes
+// shows that the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are
+// removed.
 func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span {
 	text := ps.text(s)
 	if bytes.IndexByte(text, '\\') < 0 {

@@ -36,7 +36,8 @@ const (
 	asDomain // a host name; a port or trailing dot is removed
 )
 
-// valueKinds are the types that a pack can specify. The default is the field's type in the event dictionary. Read-only.
+// valueKinds are the types that a mapping pack, which describes one log format, can specify. The default is the field's
+// type in the event dictionary. Read-only.
 var valueKinds = map[string]valueKind{
 	"text":     asText,
 	"int":      asInt,
@@ -324,6 +325,7 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	for end < len(v) && (unhex(v[end]) < 16 || v[end] == ':' || v[end] == '.') {
 		end++
 	}
+	// An IPv6 address has 2 to 45 characters, contains a colon, and is not followed by more of a word.
 	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && isWordByte(v[end]) {
 		return netip.Addr{}, false
 	}
@@ -372,6 +374,7 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	group := 0 // digits since the last separator; 0:0:5e omits leading zeros
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
+			// A group of one digit is the low half of its byte.
 			if group == 1 && n < 12 {
 				mac[n/2] >>= 4
 				n++
@@ -407,6 +410,7 @@ func appendCVE(ps *parseState, v []byte) []byte {
 	for end < len(v) && (v[end]-'0' < 10 || v[end] == '-' && end == 4) {
 		end++
 	}
+	// Require a year that begins with 1 or 2, a hyphen, and at least four digits.
 	if end < 9 || v[4] != '-' || v[0] != '1' && v[0] != '2' {
 		return nil
 	}

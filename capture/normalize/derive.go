@@ -6,7 +6,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// deriveFields writes the fields that follow from those already written, so that packs need not map them.
+// deriveFields writes the fields that follow from those already written, so that mapping packs, which describe log
+// formats, need not map them. p is nil if no pack matched.
 func (ps *parseState) deriveFields(p *pack) {
 	if f := ps.event.Find(event.URLOriginal); f != nil {
 		ps.deriveURLParts(ps.splitRequestLine(ps.event.Raw(f)))

@@ -2,9 +2,9 @@ package normalize
 
 import "bytes"
 
-// forwardedStep finds X-Forwarded-For in an access log line that patterns have already parsed, and fills the slot
-// "forwarded". The value is either in the slot "tail" or before the timestamp. In the second case it has shifted the
-// client and user fields, so those are parsed again.
+// forwardedStep finds X-Forwarded-For in an access log line that patterns have already parsed, and fills the slot (a
+// named piece of the line) "forwarded". The value is either in the slot "tail" or before the timestamp. In the second
+// case it has shifted the client and user fields, so those are parsed again. The struct's fields are slot numbers.
 type forwardedStep struct{ forwarded, tail, time, ip, user, host int }
 
 func (c *compiler) compileForwarded(n yamlNode) step {
@@ -91,7 +91,7 @@ type logToken struct {
 	span
 	last             span // the last address
 	items, addresses int
-	// hasPort: the first address has a port, as upstream servers do; private refers to the last address
+	// hasPort means that the first address has a port, as upstream servers do. private refers to the last address.
 	quoted, hasPort, private bool
 }
 
@@ -124,6 +124,7 @@ func nextToken(ps *parseState, from span) (token logToken, rest span) {
 		}
 		next = min(end+1, len(text))
 	} else {
+		// An unquoted value ends at "|" or at a space, except for a space after a comma within a list.
 		for end < len(text) && text[end] != '|' && (text[end] != ' ' || end > i && text[end-1] == ',') {
 			end++
 		}

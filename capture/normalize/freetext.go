@@ -8,9 +8,9 @@ import (
 )
 
 // freeTextStep implements the pack section "speech". It extracts addresses and the outcome of a login or access from
-// free text, for lines that no pattern matches. It fills its own slots: @from and @to are the first source and
-// destination address, with the port if one follows, and @said is failure, success or denied. If there is an outcome,
-// @user is the account that the text names.
+// free text, for lines that no pattern matches. It fills its own slots, which are named pieces of the line: @from and
+// @to are the first source and destination address, with the port if one follows, and @said is failure, success or
+// denied. If there is an outcome, @user is the account that the text names. The struct's fields are slot numbers.
 type freeTextStep struct{ slot, from, to, port, verdict, user int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
@@ -124,6 +124,7 @@ func verdictAt(text []byte, at int) string {
 			return "failure"
 		}
 	}
+	// A phrase that is only a label, as in "login success: false", takes its meaning from the answer.
 	if answer := strings.TrimLeft(after, `:：=?？" `); strings.ContainsAny(after[:len(after)-len(answer)], ":：=?？") {
 		for _, negation := range [...]string{"false", "False", "FALSE", "否", "失败"} {
 			if strings.HasPrefix(answer, negation) {
@@ -162,11 +163,13 @@ func endsWithAccount(text []byte) bool {
 func isUnlockMessage(text string, at int, phrase string) bool {
 	before := text[max(0, at-lockContextBytes):at]
 	rest := text[at:min(len(text), at+lockContextBytes)]
+	// The phrase must mention a lock (锁定), or be an error (错误) that is followed by one.
 	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
 		return false
 	}
 	for _, unlock := range [...]string{"解锁", "解除锁定"} {
 		if head, tail, ok := strings.Cut(before, unlock); ok {
+			// The unlock (解锁) does not count next to "failed", "not", "unable", "cannot" or "after".
 			negates := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
 			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, negates)
 		}
@@ -219,6 +222,7 @@ const lookbehindWords = 4
 // sideOf decides from the preceding words whether an address is a source or a destination.
 func sideOf(text []byte, at int) int {
 	for range lookbehindWords {
+		// Step back over everything but letters. An arrow, "->" or "=>", marks a destination.
 		for at > 0 && text[at-1] < 0x80 && (text[at-1]|0x20 < 'a' || text[at-1]|0x20 > 'z') {
 			if text[at-1] == '>' && at > 1 && (text[at-2] == '-' || text[at-2] == '=') {
 				return sideTo

@@ -6,9 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// jsonStep parses JSON into slots that are named by path: both {"a":{"b":1}} and {"a":[{"b":1}]} fill a.b. In an array
-// of objects the first value wins; an array of scalars stays one value. Parsing is lenient: it starts at the first
-// brace, because text may precede it, and keeps the parsed part of a truncated object.
+// jsonStep parses JSON into slots, the named pieces of a line from which event fields are written. Slots are named by
+// path: both {"a":{"b":1}} and {"a":[{"b":1}]} fill a.b. In an array of objects the first value wins; an array of
+// scalars stays one value. Parsing is lenient: it starts at the first brace, because text may precede it, and keeps the
+// parsed part of a truncated object.
 type jsonStep struct {
 	from int
 	keys *keyIndex
@@ -187,6 +188,8 @@ func (s *jsonScan) skipNested() {
 	}
 }
 
+// storeLeaf stores a value in the slot for the current path, and records it for the first passthrough rule that covers
+// the path. A value with neither is recorded only for tracing.
 func (s *jsonScan) storeLeaf(v span) {
 	s.found++
 	slot := s.keys.get(s.state.path)
@@ -275,6 +278,7 @@ func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 	return ps.scratchSpan(start), false
 }
 
+// hex4 parses the four hexadecimal digits at text[at:]. It returns -1 if they are missing or invalid.
 func hex4(text []byte, at int) int {
 	if at+4 > len(text) {
 		return -1

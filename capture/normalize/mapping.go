@@ -275,6 +275,7 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 	}
 	ps.transformed = false
 	for _, t := range m.transforms {
+		// A transform has changed the value if its result begins at another address.
 		from := &v[0]
 		v = t(ps, v)
 		if len(v) == 0 {
@@ -284,6 +285,7 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 	}
 	if m.table != nil {
 		text, ok := m.table.lookup(v)
+		// A placeholder such as "-" counts only if the table lists it explicitly.
 		if !ok || isPlaceholder(v) && m.table.choice.exact.get(v) == 0 {
 			return false
 		}

@@ -12,7 +12,7 @@ import (
 
 // pack is a compiled mapping pack: steps that split a log line into named values (slots), and mappings that write event
 // fields from them. It is selected by the program in the line's header, by a marker (an identifying substring), or, if
-// guess is set, as a last resort. It is immutable.
+// isFallback is set, as a last resort. It is immutable.
 type pack struct {
 	name       string
 	programs   []string
@@ -196,6 +196,7 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 			c.compileTables(m.value)
 		}
 	}
+	// These built-in slots come first in every pack. Slot 0, "_", discards its value.
 	c.pack.slots = []string{"_", "message", "@host", "@program", "@pid", "@data", "@before", "@case", "@id"}
 	for i, name := range c.pack.slots[1:] {
 		c.keys.set(name, i+1)

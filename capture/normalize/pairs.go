@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// pairsStep parses key-value pairs leniently. Vendors put separators inside values, leave quotes unclosed or unescaped,
-// write a sentence before the first key, and omit spaces or add them around "=". The parser therefore looks ahead: a
-// value ends where another key begins.
+// pairsStep parses key-value pairs into slots, the named pieces of a line from which a mapping pack writes event
+// fields. It is lenient, because vendors put separators inside values, leave quotes unclosed or unescaped, write a
+// sentence before the first key, and omit spaces or add them around "=". The parser therefore looks ahead: a value ends
+// where another key begins.
 type pairsStep struct {
 	from          int
 	separators    []string // between pairs; the one that occurs first in the text is used
@@ -70,7 +71,7 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	return p
 }
 
-// pairKey is a key found in the text. slot is 0 if the pack does not use the key, and value is the offset of its value.
+// pairKey is a key found in the text. slot is 0 if the pack does not use the key.
 type pairKey struct {
 	name        []byte
 	slot        int
@@ -187,8 +188,8 @@ func (s *pairScan) canKeyStartAfter(i int) bool {
 	}
 }
 
-// keyAt parses a key at offset i, skipping repeated separators. spaced allows spaces in the key, and known requires a
-// key that the pack knows.
+// keyAt parses a key at offset i, skipping repeated separators. allowSpaces permits spaces in the key, and mustBeKnown
+// requires a key that the pack knows.
 func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 	for i < len(s.text) {
 		if s.text[i] == ' ' || s.text[i] == '`' {
@@ -232,6 +233,8 @@ func (s *pairScan) assignOpLen(j int) int {
 	return 0
 }
 
+// makeKey returns the key in text[from:to], without surrounding spaces. It fails if the key is empty, or if mustBeKnown
+// is set and the pack has no slot for it.
 func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey, bool) {
 	for to > from && s.text[to-1] == ' ' {
 		to--
@@ -351,12 +354,14 @@ func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 		}
 		j += n
 		sawQuote = true
+		// This quote closes the value if a key follows that is either known or preceded by a separator.
 		if next, ok := s.keyAt(j+1, true, false); ok && (next.slot != 0 || j+1 < len(s.text) && s.isSeparatorAt(j+1)) {
 			return span{int32(i), int32(j)}, next, true, true
 		}
 		if s.isOnlyTerminatorsFrom(j + 1) {
 			return span{int32(i), int32(j)}, pairKey{}, false, true
 		}
+		// Otherwise remember the first quote that could close it, in case no better one follows.
 		if firstClose < 0 && (s.isSeparatorAt(j+1) || s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))) {
 			firstClose = j
 		}

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}". The text must start with the
-// first literal and contain the others in order. It may continue after the last one.
+// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}", and stores each piece in the slot
+// that its braces name. The text must start with the first literal and contain the others in order. It may continue
+// after the last one.
 type pattern struct {
 	name   string // stored in the slot @case on a match
 	source string

@@ -10,7 +10,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Hints holds information about a line that does not come from the line itself. All fields are optional.
+// Hints holds information about a line that does not come from the line itself. All fields are optional. A pack is a
+// mapping pack, which describes how to parse one log format into event fields.
 type Hints struct {
 	Pack     string         // the pack configured for the sender; tried first
 	Program  string         // for lines without a header: the service that wrote the log file
@@ -85,6 +86,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 		ps.deriveFields(nil)
 	} else {
 		e.Kind = p.name
+		// If neither the line nor the sender's configuration gives a zone, read the header's time in the pack's zone.
 		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
 			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(),
@@ -103,7 +105,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 // no time.
 func (r *Reader) AssumedZone() *time.Location { return r.state.assumedZone }
 
-// MatchedSpecificPack reports whether the last line matched a product-specific pack rather than one that guesses.
+// MatchedSpecificPack reports whether the last line matched a product-specific pack rather than a fallback.
 func (r *Reader) MatchedSpecificPack() bool {
 	return r.last != nil && !slices.Contains(r.packs.current().fallbackPacks, r.last)
 }
@@ -117,7 +119,7 @@ func (r *Reader) Structured() bool {
 	})
 }
 
-// Listen makes the Reader record a trace of the following lines in x.
+// Listen makes the Reader record a trace of the following lines in explanation.
 func (r *Reader) Listen(explanation *Explanation) { r.state.listener = explanation }
 
 // setTime sets the event's time to one that a pack has parsed.
@@ -156,6 +158,8 @@ func (ps *parseState) unwrapRelayHeader() {
 	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
+	// Without a priority, the text is a header only if it has a time, and also a host after a month or a program after
+	// an ISO time.
 	if inner.Priority < 0 &&
 		(inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
 		return
@@ -187,9 +191,9 @@ func (ps *parseState) suffixOffset(piece []byte) int {
 	return len(ps.line)
 }
 
-// choosePack returns the pack that matches the line, with its slots filled, or nil. It tries the pack configured for
-// the sender, then the packs for the program, then packs in the order of their markers in the line, and finally the
-// packs that guess.
+// choosePack returns the pack that matches the line, with its slots (named pieces of the line) filled, or nil. It tries
+// the pack configured for the sender, then the packs for the program, then packs in the order of their markers
+// (identifying substrings) in the line, and finally the fallback packs.
 func (r *Reader) choosePack(s *Set) *pack {
 	ps := &r.state
 	message := ps.suffixOffset(ps.header.Message)
@@ -276,6 +280,7 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 	before := ps.line[from:marker]
 	ps.relayedHeader.Read(before, ps.hints.now(), ps.hints.zone())
 	ps.relayedHeader.TakeHost()
+	// Keep the first header if the text has no time, or only one that is part of the message (Inline).
 	if ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
 		ps.relayedHeader = *ps.header
 	}

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 )
 
-// Source is the text of a pack, with the file name to use in errors.
+// Source is the text of a mapping pack, which describes one log format, with the file name to use in errors.
 type Source struct {
 	File string
 	Text []byte
@@ -101,7 +101,7 @@ func Compile(sources []Source) (*Set, error) {
 			s.fallbackPacks = append(s.fallbackPacks, p)
 		}
 	}
-	// Among the packs that guess, try those with programs or markers before the generic ones.
+	// Among the fallback packs, try those with programs or markers before the generic ones.
 	slices.SortStableFunc(s.fallbackPacks, func(a, b *pack) int { return cmp.Compare(a.generality(), b.generality()) })
 	return s, errors.Join(errs...)
 }

@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// xmlStep parses XML into slots that are named by path, without the root element: <Event><System><EventID>1 fills
-// System.EventID. An attribute is a member of its element. A Windows element such as <Data Name="Image"> is named by
-// its Name attribute. Namespaces, comments and declarations are skipped, and the parsed part of a truncated document is
-// kept.
+// xmlStep parses XML into slots, the named pieces of a line from which event fields are written. Slots are named by
+// path, without the root element: <Event><System><EventID>1 fills System.EventID. An attribute is a member of its
+// element. A Windows element such as <Data Name="Image"> is named by its Name attribute. Namespaces, comments and
+// declarations are skipped, and the parsed part of a truncated document is kept.
 type xmlStep struct {
 	from int
 	keys *keyIndex
@@ -36,6 +36,7 @@ func (x *xmlStep) run(ps *parseState, from span) bool {
 }
 
 type xmlScan struct {
+	// leaves is used only to store values by path, in the same way as for JSON.
 	leaves     jsonScan
 	state      *parseState
 	text       []byte
@@ -154,6 +155,7 @@ func (s *xmlScan) parseAttribute() {
 	to := max(from, s.at-1)
 	before := len(s.state.path)
 	switch {
+	// In <Data Name="X">, X replaces "Data" in the path.
 	case s.depth > 2 && string(name) == "Name" && string(s.state.path[s.pathStarts[s.depth]:]) == ".Data":
 		s.state.path = append(s.state.path[:s.pathStarts[s.depth]+1], s.text[from:to]...)
 	case s.depth > 1:
