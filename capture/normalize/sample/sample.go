@@ -75,11 +75,13 @@ type Result struct {
 	Severity string // the parsed severity
 }
 
-// Whole reports whether every expected field has the expected value.
-func (r *Result) Whole() bool { return len(r.Wrong) == 0 }
+// FieldsCorrect reports whether every expected field has the expected value.
+func (r *Result) FieldsCorrect() bool { return len(r.Wrong) == 0 }
 
-// Graded reports whether the severity is as expected, or none was expected.
-func (r *Result) Graded() bool { return r.Line.Severity == "" || r.Severity == r.Line.Severity }
+// SeverityCorrect reports whether the severity is as expected, or none was expected.
+func (r *Result) SeverityCorrect() bool {
+	return r.Line.Severity == "" || r.Severity == r.Line.Severity
+}
 
 // Text returns a line as UTF-8: GB 18030 is converted.
 func Text(raw []byte) []byte {

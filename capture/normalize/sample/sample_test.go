@@ -53,12 +53,12 @@ func check(t *testing.T, pattern string) (lines, whole, graded int) {
 		for _, l := range list {
 			res := Check(r, l, received)
 			lines++
-			if res.Whole() {
+			if res.FieldsCorrect() {
 				whole++
 			} else {
 				t.Logf("%s:%d, read by %q: %+v", filepath.Base(file), l.Number, res.Pack, res.Wrong)
 			}
-			if res.Graded() {
+			if res.SeverityCorrect() {
 				graded++
 			} else {
 				t.Logf("%s:%d: severity %s, expected %s", filepath.Base(file), l.Number, res.Severity, l.Severity)
@@ -97,12 +97,12 @@ func TestRelays(t *testing.T) {
 		for _, l := range list {
 			l.Bytes = append([]byte("<13>Dec  7 23:59:58 192.0.2.250 "), l.Bytes...)
 			res := Check(r, l, received)
-			if res.Whole() {
+			if res.FieldsCorrect() {
 				whole++
 			} else {
 				t.Logf("%s:%d, read by %q: %+v", filepath.Base(file), l.Number, res.Pack, res.Wrong)
 			}
-			if res.Graded() {
+			if res.SeverityCorrect() {
 				graded++
 			}
 		}

@@ -251,7 +251,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 		for _, l := range lines {
 			res := sample.Check(r, l, time.Now())
 			c.add(&res)
-			if *all || !res.Whole() || !res.Graded() {
+			if *all || !res.FieldsCorrect() || !res.SeverityCorrect() {
 				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
@@ -291,10 +291,10 @@ type sampleCount struct {
 
 func (c *sampleCount) add(r *sample.Result) {
 	c.merge(sampleCount{1, 0, 0, r.Fields, r.Fields - len(r.Wrong)})
-	if r.Whole() {
+	if r.FieldsCorrect() {
 		c.AllFieldsCorrect++
 	}
-	if r.Graded() {
+	if r.SeverityCorrect() {
 		c.SeverityCorrect++
 	}
 }
@@ -314,14 +314,14 @@ func printSampleResult(b io.Writer, file string, r *sample.Result) {
 		pack = localize.T(b, "no pack")
 	}
 	verdict := "differs"
-	if r.Whole() && r.Graded() {
+	if r.FieldsCorrect() && r.SeverityCorrect() {
 		verdict = "holds"
 	}
 	localize.Fprintf(b, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(b, verdict), pack)
 	for _, d := range r.Wrong {
 		localize.Fprintf(b, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
 	}
-	if !r.Graded() {
+	if !r.SeverityCorrect() {
 		localize.Fprintf(b, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
 	}
 }
