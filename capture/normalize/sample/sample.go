@@ -101,6 +101,7 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 	var e event.Event
 	e.Reset("", received)
 	res := Result{Line: l, Fields: len(l.Expect)}
+	// Unread means that no pack matched the line.
 	if r.Line(text, &h, normalize.Hints{Received: received}, &e) != normalize.Unread {
 		res.Pack = e.Kind
 	}
