@@ -55,7 +55,7 @@ type fragKey struct {
 }
 
 // fragTracker holds the fragments of one packet. A fragment is deliverable if it will reach the host: its header is
-// acceptable and its TTL is not too low (see Dies). A packet that is complete only with undeliverable fragments is
+// acceptable and its TTL is not too low (see ExpiresInTransit). A packet that is complete only with undeliverable fragments is
 // dubious.
 type fragTracker struct {
 	key                   fragKey
@@ -63,7 +63,7 @@ type fragTracker struct {
 	lastSeen              time.Duration // Clock age at the latest fragment
 	data                  []byte
 	parts                 []fragPart // sorted by start
-	longest               int        // length of the longest part, which bounds the search for overlaps
+	longestPart           int        // length of the longest part, which bounds the search for overlaps
 	contiguous            int        // bytes received without a gap from the start of the packet
 	deliverableContiguous int        // like contiguous, but only from fragments that will reach the host
 	deliverableEnd        int        // highest end offset of the fragments that will reach the host
@@ -90,8 +90,8 @@ func (d *Defragmenter) Stats() DefragStats { return d.stats }
 // Held returns the number of bytes buffered for fragments.
 func (d *Defragmenter) Held() int { return d.bytes }
 
-// GiveUp evicts the older half of the incomplete packets.
-func (d *Defragmenter) GiveUp() {
+// EvictOlderHalf evicts the older half of the incomplete packets.
+func (d *Defragmenter) EvictOlderHalf() {
 	for range (len(d.trackers) + 1) / 2 {
 		d.stats.Evicted++
 		d.drop(d.head)
@@ -111,7 +111,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 		d.stats.Refused++
 		return false
 	}
-	t := d.tracker(p)
+	t := d.trackerFor(p)
 	if !t.add(p, start, end, d.limits.FragmentsMax, &d.bytes) {
 		p.Events.Add(eventForIPVersion(p, EventIPv4FragIgnored, EventIPv6FragIgnored))
 		d.stats.Refused++
@@ -158,7 +158,7 @@ func eventForIPVersion(p *Packet, v4, v6 Event) Event {
 	return v4
 }
 
-func (d *Defragmenter) tracker(p *Packet) *fragTracker {
+func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 	k := fragKey{src: p.Src, dst: p.Dst, id: p.IPID, vlan: p.VLAN}
 	if p.IPVersion == 4 {
 		k.proto = p.Proto
@@ -181,17 +181,17 @@ func (d *Defragmenter) tracker(p *Packet) *fragTracker {
 		d.trackers[k] = t
 	}
 	t.lastSeen = d.age
-	d.link(t)
+	d.pushBack(t)
 	return t
 }
 
 // add stores one fragment. It returns false if the fragment is rejected.
-func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool {
+func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *int) bool {
 	if len(t.parts) >= partsMax {
 		return false
 	}
 	ttl := p.TTL
-	if p.Lost() {
+	if p.DroppedByHosts() {
 		ttl = 0
 	}
 	if ttl > t.maxTTL {
@@ -202,7 +202,7 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 	// host.
 	if !p.MoreFrags {
 		switch {
-		case t.total < 0 || Dies(t.totalTTL, ttl):
+		case t.total < 0 || ExpiresInTransit(t.totalTTL, ttl):
 			t.total = end
 			t.totalTTL = ttl
 		case t.total != end:
@@ -227,7 +227,7 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 		} else {
 			t.data = t.data[:end]
 		}
-		*bytes += cap(t.data) - before
+		*bufferedBytes += cap(t.data) - before
 	}
 	t.mergeFragment(p, start, end, ttl)
 	return true
@@ -271,7 +271,7 @@ func (d *Defragmenter) expire(age time.Duration) {
 	}
 }
 
-func (d *Defragmenter) link(t *fragTracker) {
+func (d *Defragmenter) pushBack(t *fragTracker) {
 	t.prev = d.tail
 	t.next = nil
 	if d.tail != nil {

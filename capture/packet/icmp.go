@@ -46,8 +46,8 @@ func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Eve
 }
 
 // icmpv4Codes reports whether a type is assigned, and returns its highest code (IANA icmp-parameters).
-func icmpv4Codes(t uint8) (known bool, codeMax uint8) {
-	switch t {
+func icmpv4Codes(icmpType uint8) (known bool, codeMax uint8) {
+	switch icmpType {
 	case 0, 4, 8, 10, 13, 14, 15, 16, 17, 18:
 		return true, 0
 	case 3:
@@ -110,26 +110,26 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 
 // checkICMPv6Type records an event if the type is reserved, experimental or unassigned, or if the code exceeds the
 // highest one for the type (IANA icmpv6-parameters). Types 1 to 4 are errors, which quote the offending packet.
-func (p *Packet) checkICMPv6Type(t, code uint8) {
+func (p *Packet) checkICMPv6Type(icmpType, code uint8) {
 	codeMax := uint8(0)
 	switch {
-	case t == 1:
+	case icmpType == 1:
 		codeMax = 8
-	case t == 2 || t == 128 || t == 129 || t >= 130 && t <= 137 || t == 141 || t == 142 || t == 143:
-	case t == 3:
+	case icmpType == 2 || icmpType == 128 || icmpType == 129 || icmpType >= 130 && icmpType <= 137 || icmpType == 141 || icmpType == 142 || icmpType == 143:
+	case icmpType == 3:
 		codeMax = 1
-	case t == 4:
+	case icmpType == 4:
 		codeMax = 10
-	case t == 138:
+	case icmpType == 138:
 		codeMax = 255
-	case t == 139 || t == 140:
+	case icmpType == 139 || icmpType == 140:
 		codeMax = 2
-	case t >= 144 && t <= 155 || t >= 157 && t <= 161:
+	case icmpType >= 144 && icmpType <= 155 || icmpType >= 157 && icmpType <= 161:
 		codeMax = 255
-	case t == 100 || t == 101 || t == 200 || t == 201:
+	case icmpType == 100 || icmpType == 101 || icmpType == 200 || icmpType == 201:
 		p.Events.Add(EventICMPv6Experimental)
 		return
-	case t == 0 || t == 127 || t == 255:
+	case icmpType == 0 || icmpType == 127 || icmpType == 255:
 		p.Events.Add(EventICMPv6UnknownType)
 		return
 	default:
@@ -138,7 +138,7 @@ func (p *Packet) checkICMPv6Type(t, code uint8) {
 	}
 	if code > codeMax {
 		p.Events.Add(EventICMPv6UnknownCode)
-	} else if t <= 4 {
+	} else if icmpType <= 4 {
 		p.checkQuoted(6, 40, EventICMPv6EmbeddedTruncated, EventICMPv6EmbeddedVersion)
 	}
 }

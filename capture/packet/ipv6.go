@@ -28,26 +28,26 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	if b[0]>>4 != 6 {
 		return p.fail(EventIPv6WrongVersion)
 	}
-	n := int(binary.BigEndian.Uint16(b[4:]))
-	if n > len(b)-40 {
+	payloadLen := int(binary.BigEndian.Uint16(b[4:]))
+	if payloadLen > len(b)-40 {
 		return p.fail(EventIPv6Truncated)
 	}
-	if n == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // offloaded segment whose length is not in the header
-		n = len(b) - 40
-	} else if n == 0 && Proto(b[6]) == ProtoTCP {
+	if payloadLen == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // offloaded segment whose length is not in the header
+		payloadLen = len(b) - 40
+	} else if payloadLen == 0 && Proto(b[6]) == ProtoTCP {
 		p.recordZeroLength(b)
 	}
-	first := binary.BigEndian.Uint32(b)
+	firstWord := binary.BigEndian.Uint32(b)
 	p.IPVersion = 6
 	p.LinkLen = len(p.Data) - len(b)
 	p.Kind = KindIP
-	p.TOS = uint8(first >> 20)
-	p.FlowLabel = first & 0xfffff
+	p.TOS = uint8(firstWord >> 20)
+	p.FlowLabel = firstWord & 0xfffff
 	p.TTL = b[7]
 	p.Src = netip.AddrFrom16([16]byte(b[8:24]))
 	p.Dst = netip.AddrFrom16([16]byte(b[24:40]))
 	p.IPHeader = b[:40]
-	return p.decodeExtensions(b[6], b[40:40+n])
+	return p.decodeExtensions(b[6], b[40:40+payloadLen])
 }
 
 // IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
@@ -172,10 +172,10 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 // checkOptions validates the options of a hop-by-hop or destination header. The top two bits of an option's type
 // specify what a host does if it does not know the option.
 func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
-	padding, other := false, false
+	hasPadding, hasOther := false, false
 	for len(b) > 0 {
 		if b[0] == 0 { // Pad1
-			padding = true
+			hasPadding = true
 			b = b[1:]
 			continue
 		}
@@ -186,24 +186,24 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 		}
 		switch b[0] {
 		case 1:
-			padding = true
+			hasPadding = true
 			if b[1] == 0 {
 				p.Events.Add(EventIPv6ZeroLenPadN)
 			}
 			// This is PadN. Hosts require it to be short and all zero.
 			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1])
 		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
-			other = true
+			hasOther = true
 			// assume that the host accepts neither jumbograms nor Mobile IPv6
 			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0
 		default:
-			other = true
+			hasOther = true
 			p.Events.Add(unknown)
 			p.Dubious = p.Dubious || b[0]&0xc0 != 0
 		}
 		b = b[2+int(b[1]):]
 	}
-	if padding && !other {
+	if hasPadding && !hasOther {
 		p.Events.Add(onlyPadding)
 	}
 }

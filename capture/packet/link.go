@@ -146,7 +146,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	case EtherTypePPPoES:
 		return p.decodePPPoE(b)
 	case EtherTypePPPoED:
-		return p.decodeDiscovery(b)
+		return p.decodePPPoEDiscovery(b)
 	case EtherTypeNSH:
 		return p.decodeNSH(b)
 	case EtherTypeMPLS, EtherTypeMPLSMC:
@@ -301,7 +301,7 @@ func (p *Packet) decodePPP(b []byte) Event {
 }
 
 // decodePPPProto decodes the PPP protocol field and its payload. session is true if PPPoE carries the packet.
-func (p *Packet) decodePPPProto(b []byte, session bool) Event {
+func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	if len(b) < 2 {
 		return p.fail(EventPPPTooSmall)
 	}
@@ -338,7 +338,7 @@ func (p *Packet) decodePPPProto(b []byte, session bool) Event {
 		return EventNone
 	}
 	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols such as LCP
-		if !session { // every PPPoE session begins with them
+		if !inPPPoE { // every PPPoE session begins with them
 			p.Events.Add(EventPPPUnsupported)
 		}
 		return EventNone
@@ -365,9 +365,9 @@ func (p *Packet) decodePPPoE(b []byte) Event {
 	return p.decodePPPProto(b, true)
 }
 
-// decodeDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill the
+// decodePPPoEDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill the
 // length.
-func (p *Packet) decodeDiscovery(b []byte) Event {
+func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	if len(b) < 6 {
 		return p.fail(EventPPPoETooSmall)
 	}
@@ -411,24 +411,24 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		p.Events.Add(EventNSHVersion)
 		return EventNone
 	}
-	n := int(head&0x3f) * 4
+	headerLen := int(head&0x3f) * 4
 	// kind is the metadata type: 1 has a fixed length and 2 a variable one.
-	kind := b[2] & 0x0f
-	next := b[3]
+	metadataType := b[2] & 0x0f
+	nextProto := b[3]
 	switch {
-	case n >= len(b) || n < 8:
+	case headerLen >= len(b) || headerLen < 8:
 		return p.fail(EventNSHLength)
-	case kind == 0 || kind == 0x0f:
+	case metadataType == 0 || metadataType == 0x0f:
 		p.Events.Add(EventNSHReservedType)
 		return EventNone
-	case kind == 1 && n != 24:
+	case metadataType == 1 && headerLen != 24:
 		return p.fail(EventNSHLength)
-	case kind > 2:
+	case metadataType > 2:
 		p.Events.Add(EventNSHUnsupportedType)
 		return EventNone
 	}
-	b = b[n:]
-	switch next {
+	b = b[headerLen:]
+	switch nextProto {
 	case 1:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b)
@@ -441,7 +441,7 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
-		if next == 5 {
+		if nextProto == 5 {
 			return p.decodeMPLS(b)
 		}
 		return p.decodeEthernet(b)
@@ -457,13 +457,13 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 		if len(b) < 4 {
 			return p.fail(EventMPLSTooSmall)
 		}
-		shim := binary.BigEndian.Uint32(b)
+		labelEntry := binary.BigEndian.Uint32(b)
 		b = b[4:]
 		// Skip labels until the one with the bottom-of-stack bit.
-		if shim&0x100 == 0 {
+		if labelEntry&0x100 == 0 {
 			continue
 		}
-		switch label := shim >> 12; {
+		switch label := labelEntry >> 12; {
 		case label == 0:
 			p.EtherType = EtherTypeIPv4
 			return p.decodeIPv4(b)

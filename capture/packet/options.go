@@ -91,18 +91,18 @@ func (p *Packet) decodeIPv4Options() {
 
 // isMalformedIPOpt reports whether an option violates RFC 791. Routes and timestamps need complete slots and a pointer
 // within the option.
-func isMalformedIPOpt(t byte, o []byte) bool {
-	switch t {
+func isMalformedIPOpt(optType byte, option []byte) bool {
+	switch optType {
 	case 7, 131, 137: // Route options have a pointer of at least 4 and slots of 4 bytes.
-		if len(o) < 3 {
+		if len(option) < 3 {
 			return true
 		}
-		return o[2] < 4 || (len(o)-3)%4 != 0 || int(o[2]) > len(o)+1
+		return option[2] < 4 || (len(option)-3)%4 != 0 || int(option[2]) > len(option)+1
 	case 68:
-		return len(o) < 4 || o[2] < 5 || int(o[2]) > len(o)+1
+		return len(option) < 4 || option[2] < 5 || int(option[2]) > len(option)+1
 	// Stream ID and router alert have a fixed length.
 	case 136, 148:
-		return len(o) != 4
+		return len(option) != 4
 	}
 	return false
 }
@@ -136,34 +136,34 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 
 // parseOption parses one option: MSS (2), window scale (3), SACK permitted (4), timestamps (8), MD5 signature (19) or
 // Fast Open (34, 254). It returns false if the length is invalid for the option's kind.
-func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
+func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 	switch kind {
 	case 2:
-		if len(v) != 2 {
+		if len(value) != 2 {
 			return false
 		}
 		p.flagDuplicateOption(o.HasMSS)
 		o.HasMSS = true
-		o.MSS = binary.BigEndian.Uint16(v)
+		o.MSS = binary.BigEndian.Uint16(value)
 	case 3:
-		if len(v) != 1 {
+		if len(value) != 1 {
 			return false
 		}
 		p.flagDuplicateOption(o.HasWScale)
 		o.HasWScale = true
-		o.WScale = v[0]
-		if v[0] > 14 { // RFC 7323 2.3
+		o.WScale = value[0]
+		if value[0] > 14 { // RFC 7323 2.3
 			p.Events.Add(EventTCPWScaleOverMax)
 			o.WScale = 14
 		}
 	case 4:
-		if len(v) != 0 {
+		if len(value) != 0 {
 			return false
 		}
 		p.flagDuplicateOption(o.SACKPermitted)
 		o.SACKPermitted = true
 	case 8:
-		if len(v) != 8 {
+		if len(value) != 8 {
 			return false
 		}
 		p.flagDuplicateOption(o.HasTimestamp)
@@ -171,17 +171,17 @@ func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 			return true
 		}
 		o.HasTimestamp = true
-		o.TSVal = binary.BigEndian.Uint32(v)
-		o.TSEcr = binary.BigEndian.Uint32(v[4:])
+		o.TSVal = binary.BigEndian.Uint32(value)
+		o.TSEcr = binary.BigEndian.Uint32(value[4:])
 	case 19:
 		o.Signed = true
 	case 34:
 		o.FastOpen = true
-		o.FastOpenData = v
+		o.FastOpenData = value
 	case 254:
-		if len(v) >= 2 && v[0] == 0xf9 && v[1] == 0x89 { // the experimental TFO option
+		if len(value) >= 2 && value[0] == 0xf9 && value[1] == 0x89 { // the experimental TFO option
 			o.FastOpen = true
-			o.FastOpenData = v[2:]
+			o.FastOpenData = value[2:]
 		}
 	}
 	return true

@@ -9,11 +9,11 @@ type fragPart struct {
 }
 
 // mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
-// to reach the host (see Dies) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows for IPv4, as
+// to reach the host (see ExpiresInTransit) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows for IPv4, as
 // described in the package comment.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
-	for first > 0 && t.parts[first-1].start+t.longest > start {
+	for first > 0 && t.parts[first-1].start+t.longestPart > start {
 		first--
 	}
 	// Find t.parts[first:last], the parts that may overlap the fragment. coveredEnd is the end of the range covered by
@@ -23,7 +23,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	coveredEnd := start
 	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
 		if old := &t.parts[last]; old.end > start {
-			if !Dies(old.ttl, ttl) && old.start <= coveredEnd {
+			if !ExpiresInTransit(old.ttl, ttl) && old.start <= coveredEnd {
 				coveredEnd = max(coveredEnd, old.end)
 			}
 			overlapEnd = max(overlapEnd, old.end)
@@ -47,9 +47,9 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		}
 		keepOld := old.start <= start
 		switch {
-		case Dies(ttl, old.ttl):
+		case ExpiresInTransit(ttl, old.ttl):
 			keepOld = true
-		case Dies(old.ttl, ttl):
+		case ExpiresInTransit(old.ttl, ttl):
 			keepOld = false
 		// For IPv6, the fragment that starts first wins.
 		case p.IPVersion == 6:
@@ -82,7 +82,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 // insertPart inserts a part in sorted order, after any parts with the same start.
 func (t *fragTracker) insertPart(part fragPart) {
 	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > part.start })
-	t.longest = max(t.longest, part.end-part.start)
+	t.longestPart = max(t.longestPart, part.end-part.start)
 	t.parts = append(t.parts, fragPart{})
 	copy(t.parts[at+1:], t.parts[at:])
 	t.parts[at] = part
@@ -92,7 +92,7 @@ func (t *fragTracker) insertPart(part fragPart) {
 	if part.start <= t.deliverableContiguous && part.end > t.deliverableContiguous {
 		t.deliverableContiguous = t.contiguousEnd(at, t.deliverableContiguous, t.maxTTL)
 	}
-	if !Dies(part.ttl, t.maxTTL) {
+	if !ExpiresInTransit(part.ttl, t.maxTTL) {
 		t.deliverableEnd = max(t.deliverableEnd, part.end)
 	}
 }
@@ -102,7 +102,7 @@ func (t *fragTracker) recomputeDeliverable() {
 	t.deliverableContiguous = t.contiguousEnd(0, 0, t.maxTTL)
 	t.deliverableEnd = 0
 	for i := range t.parts {
-		if q := &t.parts[i]; !Dies(q.ttl, t.maxTTL) {
+		if q := &t.parts[i]; !ExpiresInTransit(q.ttl, t.maxTTL) {
 			t.deliverableEnd = max(t.deliverableEnd, q.end)
 		}
 	}
@@ -112,7 +112,7 @@ func (t *fragTracker) recomputeDeliverable() {
 // parts that will expire in transit, given the usual TTL.
 func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 	for ; at < len(t.parts) && t.parts[at].start <= pos; at++ {
-		if q := &t.parts[at]; !Dies(q.ttl, usual) {
+		if q := &t.parts[at]; !ExpiresInTransit(q.ttl, usual) {
 			pos = max(pos, q.end)
 		}
 	}
@@ -122,5 +122,5 @@ func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 // isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
 // host.
 func (t *fragTracker) isDubious() bool {
-	return t.deliverableContiguous < t.total || Dies(t.totalTTL, t.maxTTL)
+	return t.deliverableContiguous < t.total || ExpiresInTransit(t.totalTTL, t.maxTTL)
 }

@@ -154,7 +154,7 @@ type Packet struct {
 	IPHeader  []byte // with options (IPv4); fixed header only (IPv6)
 	IPOptions []byte // IPv4 options
 	IPOpts    uint16 // IPv4 options seen, a set of IPOpt* bits
-	Dubious   bool   // hosts drop the packet because of its IP header; see Lost
+	Dubious   bool   // hosts drop the packet because of its IP header; see DroppedByHosts
 	IPPayload []byte // the bytes after the IP headers, limited to the length in the header
 	ExtHdrs   uint16 // IPv6 extension headers seen, a set of Ext* bits
 
@@ -189,9 +189,9 @@ type Packet struct {
 	csum checksums
 }
 
-// Lost reports whether hosts drop the packet because of its IP header: a bad checksum, malformed options, a source
+// DroppedByHosts reports whether hosts drop the packet because of its IP header: a bad checksum, malformed options, a source
 // route, or misplaced extension headers. Such a packet reaches the tap, but not its destination.
-func (p *Packet) Lost() bool { return p.Dubious || p.IPChecksum() == ChecksumBad }
+func (p *Packet) DroppedByHosts() bool { return p.Dubious || p.IPChecksum() == ChecksumBad }
 
 // IsICMP reports whether p is an ICMP packet of either version.
 func (p *Packet) IsICMP() bool { return p.Kind == KindICMP || p.Kind == KindICMPv6 }

@@ -100,14 +100,14 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	}
 	flags := binary.BigEndian.Uint16(b)
 	proto := binary.BigEndian.Uint16(b[2:])
-	var n int
+	var headerLen int
 	var e Event
 	// The low three bits are the GRE version.
 	switch flags & 7 {
 	case 0:
-		n, e = greV0HeaderLen(b, flags)
+		headerLen, e = greV0HeaderLen(b, flags)
 	case 1:
-		n, e = greV1HeaderLen(b, flags, proto)
+		headerLen, e = greV1HeaderLen(b, flags, proto)
 	default:
 		e = EventGREWrongVersion
 	}
@@ -115,7 +115,7 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		p.Events.Add(e)
 		return false
 	}
-	b = b[n:]
+	b = b[headerLen:]
 	switch proto {
 	case EtherTypeIPv4, EtherTypeIPv6, EtherTypeTEB, EtherTypeVLAN, EtherTypeMPLS:
 		return p.enterTunnel(inner, proto, b)
@@ -138,9 +138,9 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		return flags == 0 && p.tryEnterTunnel(inner, EtherTypeTEB, b)
 	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more if the last bit is set
 		if len(b) > 12 && b[0]>>4 == 2 {
-			n = 12 + int(b[11]&1)*8
-			if n < len(b) {
-				return p.tryEnterTunnel(inner, EtherTypeTEB, b[n:])
+			headerLen = 12 + int(b[11]&1)*8
+			if headerLen < len(b) {
+				return p.tryEnterTunnel(inner, EtherTypeTEB, b[headerLen:])
 			}
 		}
 	case 0x883e: // WCCP: a redirect header of 4 bytes since version 2, none before
@@ -282,15 +282,15 @@ func (p *Packet) decodeAH(inner *Packet) bool {
 // names.
 func (p *Packet) decodeClearESP(inner *Packet) bool {
 	b := p.IPPayload
-	for _, icv := range [...]int{12, 16, 0, 32} {
-		end := len(b) - icv
+	for _, icvLen := range [...]int{12, 16, 0, 32} {
+		end := len(b) - icvLen
 		// There must be room for the ESP header, an IP header and the trailer.
 		if end < 8+20+2 {
 			continue
 		}
-		pad, next := int(b[end-2]), Proto(b[end-1])
-		if stop := end - 2 - pad; (next == ProtoIPIP || next == ProtoIPv6) && stop >= 8+20 &&
-			p.decodeIPsecPayload(inner, next, b[8:stop]) {
+		padLen, next := int(b[end-2]), Proto(b[end-1])
+		if payloadEnd := end - 2 - padLen; (next == ProtoIPIP || next == ProtoIPv6) && payloadEnd >= 8+20 &&
+			p.decodeIPsecPayload(inner, next, b[8:payloadEnd]) {
 			return true
 		}
 	}

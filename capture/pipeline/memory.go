@@ -50,7 +50,7 @@ func (fs *flowState) chargeStream() {
 type defragHolder struct{ pipeline *Pipeline }
 
 func (h defragHolder) GiveWay() {
-	h.pipeline.defrag.GiveUp()
+	h.pipeline.defrag.EvictOlderHalf()
 	h.updateCharge()
 }
 

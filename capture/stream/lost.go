@@ -10,9 +10,9 @@ const hopsMax = 40
 // an insertion attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
 func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool {
 	if sender.ttl == 0 {
-		sender.alwaysLooksLost = p.Lost() // for example, when the sending host offloads checksums
+		sender.alwaysLooksLost = p.DroppedByHosts() // for example, when the sending host offloads checksums
 	}
-	if !sender.alwaysLooksLost && p.Lost() || p.TCP.Options.Signed && !s.signed {
+	if !sender.alwaysLooksLost && p.DroppedByHosts() || p.TCP.Options.Signed && !s.signed {
 		return true
 	}
 	if p.TTL >= sender.ttl {
@@ -20,7 +20,7 @@ func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool
 		return false
 	}
 	// The TTL is lower than the sender's usual one, and may run out before the receiver.
-	return p.TTL <= receiver.hops() || packet.Dies(p.TTL, sender.ttl)
+	return p.TTL <= receiver.hops() || packet.ExpiresInTransit(p.TTL, sender.ttl)
 }
 
 // hops estimates the number of routers between the tap and the side from its TTL. Hosts start with 64, 128 or 255.

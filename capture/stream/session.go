@@ -92,7 +92,7 @@ func openingOf(p *packet.Packet) Opening {
 	o := &p.TCP.Options
 	return Opening{
 		seen:   true,
-		lost:   p.Lost(),
+		lost:   p.DroppedByHosts(),
 		hasTS:  o.HasTimestamp,
 		signed: o.Signed,
 		ttl:    p.TTL,
