@@ -31,6 +31,8 @@ func (p *Packet) DecodeEthernet(outer *Packet, data []byte) Event {
 	return p.decodeEthernet(data)
 }
 
+// inherit resets p to hold data, a packet found inside outer. It copies the capture metadata, the link layer, the
+// tunnel fields and Sound (the capture source's report that the transport checksum is valid) from outer.
 func (p *Packet) inherit(outer *Packet, data []byte) {
 	*p = Packet{
 		Time: outer.Time, Number: outer.Number, Data: data, OrigLen: len(data), Link: outer.Link,
@@ -62,6 +64,8 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 		total = len(b)
 	}
 	if total < header {
+		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
+		// decoded again with useFrameLen set.
 		if total == 0 && Proto(b[9]) == ProtoTCP {
 			p.recordZeroLength(b)
 		}
@@ -81,6 +85,7 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	p.Reserved = frag&0x8000 != 0
 	p.DontFrag = frag&0x4000 != 0
 	p.MoreFrags = frag&0x2000 != 0
+	// The low 13 bits hold the offset in units of 8 bytes.
 	p.FragOff = frag & 0x1fff << 3
 	p.Fragment = frag&0x3fff != 0 // MF or an offset
 	p.TTL = b[8]

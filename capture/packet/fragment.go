@@ -55,8 +55,8 @@ type fragKey struct {
 }
 
 // fragTracker holds the fragments of one packet. A fragment is deliverable if it will reach the host: its header is
-// acceptable and its TTL is not too low (see ExpiresInTransit). A packet that is complete only with undeliverable fragments is
-// dubious.
+// acceptable and its TTL is not too low (see ExpiresInTransit). A packet that is complete only with undeliverable
+// fragments is dubious.
 type fragTracker struct {
 	key                   fragKey
 	next, prev            *fragTracker
@@ -103,6 +103,7 @@ func (d *Defragmenter) EvictOlderHalf() {
 // to p.
 func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.stats.Fragments++
+	// At advances the clock to the packet's timestamp and returns the clock's age, which never decreases.
 	d.expire(d.clock.At(p.Time))
 	start := int(p.FragOff)
 	end := int(p.FragOff) + len(p.IPPayload)
@@ -142,6 +143,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	rebuilt.Dubious = rebuilt.Dubious || dubious
 	rebuilt.OrigLen += p.LinkLen // as if it had arrived in one frame
 	rebuilt.Rebuilt = true
+	// Sound means that the capture source verified the transport checksum. It saw only the fragments.
 	rebuilt.Sound = false
 	rebuilt.ExtHdrs |= ext
 	for i := range events {
@@ -158,6 +160,8 @@ func eventForIPVersion(p *Packet, v4, v6 Event) Event {
 	return v4
 }
 
+// trackerFor returns the tracker of the packet that the fragment p belongs to, and marks it as most recently used. It
+// creates the tracker if necessary, evicting the oldest one at the limit.
 func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 	k := fragKey{src: p.Src, dst: p.Dst, id: p.IPID, vlan: p.VLAN}
 	if p.IPVersion == 4 {
@@ -185,12 +189,14 @@ func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 	return t
 }
 
-// add stores one fragment. It returns false if the fragment is rejected.
+// add stores one fragment, whose payload covers the offsets from start to end. It adds any growth of the buffer to
+// *bufferedBytes. It returns false if the packet already has partsMax parts.
 func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *int) bool {
 	if len(t.parts) >= partsMax {
 		return false
 	}
 	ttl := p.TTL
+	// A fragment that hosts drop because of its header is treated like one whose TTL has run out.
 	if p.DroppedByHosts() {
 		ttl = 0
 	}
@@ -263,6 +269,7 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	binary.BigEndian.PutUint16(h[10:], ^fold(sum(0, h[:len(t.header)])))
 }
 
+// expire sets the current age and drops the packets whose latest fragment is older than the timeout.
 func (d *Defragmenter) expire(age time.Duration) {
 	d.age = age
 	for d.head != nil && age-d.head.lastSeen > d.limits.Timeout {
@@ -297,6 +304,7 @@ func (d *Defragmenter) unlink(t *fragTracker) {
 	t.prev = nil
 }
 
+// drop removes t and keeps it as the spare tracker.
 func (d *Defragmenter) drop(t *fragTracker) {
 	d.unlink(t)
 	delete(d.trackers, t.key)

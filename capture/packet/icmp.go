@@ -35,7 +35,8 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	return EventNone
 }
 
-// checkQuoted validates the IP header quoted in an ICMP error.
+// checkQuoted validates the IP header quoted in an ICMP error. It records truncated if the payload is shorter than
+// header bytes, and badVersion if the quoted IP version differs from version.
 func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Event) {
 	switch b := p.Payload; {
 	case len(b) < header:
@@ -50,6 +51,8 @@ func icmpv4Codes(icmpType uint8) (known bool, codeMax uint8) {
 	switch icmpType {
 	case 0, 4, 8, 10, 13, 14, 15, 16, 17, 18:
 		return true, 0
+	// The types from here on are destination unreachable (3), redirect (5), router advertisement (9), time exceeded
+	// (11) and parameter problem (12).
 	case 3:
 		return true, 15
 	case 5:
@@ -60,6 +63,7 @@ func icmpv4Codes(icmpType uint8) (known bool, codeMax uint8) {
 		return true, 1
 	case 12:
 		return true, 2
+	// These deprecated or rarely used types may have any code.
 	case 6, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40:
 		return true, 255
 	}
@@ -99,6 +103,7 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 		h.HasID = true
 		h.ID = binary.BigEndian.Uint16(b[4:])
 		h.Seq = binary.BigEndian.Uint16(b[6:])
+	// These are the Multicast Listener Discovery (MLD) messages.
 	case t >= 130 && t <= 132 || t == 143:
 		if p.TTL != 1 { // RFC 2710 3: MLD is sent with hop limit 1
 			p.Events.Add(EventICMPv6MLDHopLimit)
@@ -115,6 +120,7 @@ func (p *Packet) checkICMPv6Type(icmpType, code uint8) {
 	switch {
 	case icmpType == 1:
 		codeMax = 8
+	// Packet too big, echo, MLD and neighbor discovery messages allow only code 0, so codeMax stays 0.
 	case icmpType == 2 || icmpType == 128 || icmpType == 129 || icmpType >= 130 && icmpType <= 137 || icmpType == 141 || icmpType == 142 || icmpType == 143:
 	case icmpType == 3:
 		codeMax = 1

@@ -35,6 +35,8 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	if payloadLen == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // offloaded segment whose length is not in the header
 		payloadLen = len(b) - 40
 	} else if payloadLen == 0 && Proto(b[6]) == ProtoTCP {
+		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
+		// decoded again with useFrameLen set.
 		p.recordZeroLength(b)
 	}
 	firstWord := binary.BigEndian.Uint32(b)
@@ -53,8 +55,9 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 // IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
 func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
-	// Both are normally slices of one frame, so n is the distance between their starts. The address comparison below
-	// detects a payload that was reassembled elsewhere.
+	// Both are normally slices of one frame, so n is the distance between their starts. Only the fixed header is
+	// returned if there are no extension headers, if the payload does not start beyond the fixed header, or if the
+	// address comparison shows that the payload was reassembled elsewhere.
 	n := cap(h) - cap(rest)
 	if p.ExtHdrs == 0 || rest == nil || n <= len(h) || cap(rest) > 0 && &h[:n+1][n] != &rest[:1][0] {
 		return h
@@ -62,12 +65,14 @@ func (p *Packet) IPv6Headers() []byte {
 	return h[:n]
 }
 
-// decodeExtensions walks the extension headers. The loop is bounded by extHeadersMax, whatever the packet declares.
+// decodeExtensions walks the extension headers in b, the first of which has the type next, and then decodes the
+// transport layer. It sets p.Dubious if the destination host would drop the packet because of these headers. The loop
+// is bounded by extHeadersMax, whatever the packet declares.
 func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	for range extHeadersMax {
 		p.Proto = Proto(next)
 		p.IPPayload = b
-		// 59 is "no next header".
+		// At least two bytes must follow an extension header, unless its next header is 59 ("no next header").
 		if p.ExtHdrs != 0 && len(b) < 2 && next != 59 {
 			return p.fail(EventIPv6ExtTruncated)
 		}
@@ -130,6 +135,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	return p.fail(EventIPv6ExtTooMany)
 }
 
+// markExtension sets bit in p.ExtHdrs, and records the event duplicate if it was already set.
 func (p *Packet) markExtension(bit uint16, duplicate Event) {
 	if p.ExtHdrs&bit != 0 {
 		p.Events.Add(duplicate)
@@ -169,8 +175,9 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 	}
 }
 
-// checkOptions validates the options of a hop-by-hop or destination header. The top two bits of an option's type
-// specify what a host does if it does not know the option.
+// checkOptions validates the options of a hop-by-hop or destination header. It records unknown for an unknown option,
+// and onlyPadding if the header holds nothing but padding. The top two bits of an option's type specify what a host
+// does if it does not know the option: it drops the packet unless both are zero.
 func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 	hasPadding, hasOther := false, false
 	for len(b) > 0 {
@@ -212,6 +219,8 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 // decoding stops.
 func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	p.markExtension(ExtFragment, EventIPv6ExtDuplicateFH)
+	// The field holds 13 bits of offset in units of 8 bytes, two reserved bits and the more-fragments flag. Clearing
+	// the low three bits therefore gives the offset in bytes.
 	off := binary.BigEndian.Uint16(b[2:])
 	p.FragOff = off &^ 7
 	p.MoreFrags = off&1 != 0

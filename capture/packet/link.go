@@ -167,7 +167,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		if len(b) >= 8 {
 			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
-	case EtherTypeMACsec: // readable unless encrypted or changed; a channel identifier adds 8 bytes
+	case EtherTypeMACsec: // The payload is readable unless the encrypted or changed flag (0x0c) is set. The tag has 6 bytes, and 8 more if flag 0x20 announces a channel identifier.
 		if len(b) >= 16 && b[0]&0x0c == 0 {
 			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
 		}
@@ -181,7 +181,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		}
 		return p.decodeEthernet(b[16:])
 	}
-	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" { // 802.3 with SNAP (RFC 1042)
+	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" { // A value of at most 1500 is an 802.3 length, here followed by a SNAP header (RFC 1042).
 		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
 	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
@@ -193,10 +193,13 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	return EventNone
 }
 
-// shimsMax limits the nested headers that lead to another EtherType.
+// shimsMax limits the shims in one frame. A shim is a header, such as VN-Tag or MACsec, that leads to another
+// link-layer header or EtherType. Packet.shims counts them.
 const shimsMax = 4
 
-// followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded.
+// followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded. If that EtherType
+// is not recognized, decoding fails with the event unknown. The exception is EventEthernetUnknownType, which is
+// recorded without being a failure.
 func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
 	p.shims++
 	if p.shims > shimsMax {
@@ -258,6 +261,8 @@ func (p *Packet) decodeSLL(b []byte) Event {
 	return p.decodeEtherType(binary.BigEndian.Uint16(b[14:]), b[16:])
 }
 
+// decodeSLL2 decodes a Linux cooked v2 header. Byte 11 is the length of the link-layer address, which is a MAC address
+// if that length is 6.
 func (p *Packet) decodeSLL2(b []byte) Event {
 	if len(b) < 20 {
 		return p.fail(EventSLL2TooSmall)
@@ -283,7 +288,7 @@ func (p *Packet) decodeNull(b []byte) Event {
 	case 2:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b[4:])
-	case 10, 24, 28, 30: // Linux, NetBSD and OpenBSD, FreeBSD, Darwin
+	case 10, 24, 28, 30: // AF_INET6 differs by system: Linux, NetBSD and OpenBSD, FreeBSD, Darwin. AF_INET is 2 on all of them.
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b[4:])
 	}
@@ -300,7 +305,7 @@ func (p *Packet) decodePPP(b []byte) Event {
 	return p.decodePPPProto(b, false)
 }
 
-// decodePPPProto decodes the PPP protocol field and its payload. session is true if PPPoE carries the packet.
+// decodePPPProto decodes the PPP protocol field and its payload. inPPPoE is true if PPPoE carries the packet.
 func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	if len(b) < 2 {
 		return p.fail(EventPPPTooSmall)
@@ -365,8 +370,8 @@ func (p *Packet) decodePPPoE(b []byte) Event {
 	return p.decodePPPProto(b, true)
 }
 
-// decodePPPoEDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill the
-// length.
+// decodePPPoEDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill
+// the length.
 func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	if len(b) < 6 {
 		return p.fail(EventPPPoETooSmall)
@@ -412,7 +417,7 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		return EventNone
 	}
 	headerLen := int(head&0x3f) * 4
-	// kind is the metadata type: 1 has a fixed length and 2 a variable one.
+	// Metadata type 1 has a fixed length and type 2 a variable one.
 	metadataType := b[2] & 0x0f
 	nextProto := b[3]
 	switch {

@@ -46,6 +46,8 @@ func ipOptBit(t byte) uint16 {
 	return IPOptOther
 }
 
+// decodeIPv4Options walks p.IPOptions and sets a bit in p.IPOpts for each option. It sets p.Dubious if the destination
+// host would drop the packet because of an option.
 func (p *Packet) decodeIPv4Options() {
 	b := p.IPOptions
 	if len(b)%8 != 0 {
@@ -89,8 +91,8 @@ func (p *Packet) decodeIPv4Options() {
 	}
 }
 
-// isMalformedIPOpt reports whether an option violates RFC 791. Routes and timestamps need complete slots and a pointer
-// within the option.
+// isMalformedIPOpt reports whether an option violates RFC 791. Routes need complete slots, and routes and timestamps
+// need a pointer (the third byte) that is within the option or just past its end.
 func isMalformedIPOpt(optType byte, option []byte) bool {
 	switch optType {
 	case 7, 131, 137: // Route options have a pointer of at least 4 and slots of 4 bytes.
@@ -99,6 +101,7 @@ func isMalformedIPOpt(optType byte, option []byte) bool {
 		}
 		return option[2] < 4 || (len(option)-3)%4 != 0 || int(option[2]) > len(option)+1
 	case 68:
+		// The timestamp option has a header of 4 bytes, so its pointer, which counts from 1, is at least 5.
 		return len(option) < 4 || option[2] < 5 || int(option[2]) > len(option)+1
 	// Stream ID and router alert have a fixed length.
 	case 136, 148:

@@ -176,7 +176,7 @@ type Packet struct {
 	Depth            uint8  // number of enclosing tunnels
 	shims            uint8  // nested headers that led to another EtherType
 	zeroLengthOffset uint16 // offset of an IP header with length 0, plus one
-	useFrameLen      bool   // use the frame's length instead of that 0
+	useFrameLen      bool   // take the IP length from the frame if the header says 0 (segmentation offload)
 	VNI              uint32 // network identifier of the VXLAN or GENEVE tunnel this packet was inside
 	// Events holds the malformations and anomalies seen while decoding.
 	Events EventSet
@@ -189,8 +189,8 @@ type Packet struct {
 	csum checksums
 }
 
-// DroppedByHosts reports whether hosts drop the packet because of its IP header: a bad checksum, malformed options, a source
-// route, or misplaced extension headers. Such a packet reaches the tap, but not its destination.
+// DroppedByHosts reports whether hosts drop the packet because of its IP header: a bad checksum, malformed options, a
+// source route, or misplaced extension headers. Such a packet reaches the tap, but not its destination.
 func (p *Packet) DroppedByHosts() bool { return p.Dubious || p.IPChecksum() == ChecksumBad }
 
 // IsICMP reports whether p is an ICMP packet of either version.

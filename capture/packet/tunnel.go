@@ -31,7 +31,8 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 	return false
 }
 
-// enterTunnel decodes b into inner, unless tunnels are nested too deeply.
+// enterTunnel decodes b into inner, unless tunnels are nested too deeply. It returns false only in that case.
+// EtherTypeTEB (transparent Ethernet bridging) means that b is a whole Ethernet frame.
 func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	if p.Depth >= TunnelDepthMax {
 		p.Events.Add(EventTunnelTooDeep)
@@ -288,6 +289,8 @@ func (p *Packet) decodeClearESP(inner *Packet) bool {
 		if end < 8+20+2 {
 			continue
 		}
+		// The trailer is the padding, its length and the next protocol. The payload lies between the 8-byte ESP header
+		// and the padding, and is accepted only if it is a valid IPv4 or IPv6 packet.
 		padLen, next := int(b[end-2]), Proto(b[end-1])
 		if payloadEnd := end - 2 - padLen; (next == ProtoIPIP || next == ProtoIPv6) && payloadEnd >= 8+20 &&
 			p.decodeIPsecPayload(inner, next, b[8:payloadEnd]) {
@@ -308,6 +311,7 @@ func (p *Packet) decodeIPsecPayload(inner *Packet, next Proto, b []byte) bool {
 		if p.Depth >= TunnelDepthMax {
 			return false
 		}
+		// In transport mode there is no inner IP header, so inner keeps the IP layer of p.
 		*inner = *p
 		inner.Depth = p.Depth + 1
 		inner.Proto = next

@@ -14,7 +14,8 @@ const (
 	portVXLANLegacy = 8472 // Linux's default from before the IANA assignment; many overlays still use it
 )
 
-// decodeOverUDP decodes UDP tunnels, which it recognizes by the destination port.
+// decodeOverUDP decodes UDP tunnels into inner, and reports whether p is one. It recognizes them by the destination
+// port, and Teredo by either port. Here EtherTypeTEB stands for a whole Ethernet frame.
 func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	b := p.Payload
 	switch p.DstPort {
@@ -38,6 +39,8 @@ func (p *Packet) decodeOverUDP(inner *Packet) bool {
 // payload type.
 func (p *Packet) decodeVXLANGPE(inner *Packet) bool {
 	b := p.Payload
+	// There must be room for this header and an IP header, and the I flag (0x08) must mark the network identifier as
+	// valid.
 	if len(b) < 8+20 || b[0]&0x08 == 0 {
 		return false
 	}
@@ -62,6 +65,9 @@ func (p *Packet) decodeGTP(inner *Packet) bool {
 		return false
 	}
 	flags, b := b[0], b[8:]
+	// The low three flags announce the optional fields, which take four bytes. If flag 0x04 is set, the last of these
+	// bytes is the type of the first extension header. Each extension header begins with its length in units of 4
+	// bytes, and ends with the next type or 0.
 	if flags&0x07 != 0 {
 		next := b[3]
 		b = b[4:]
@@ -89,6 +95,8 @@ func (p *Packet) decodeGTP(inner *Packet) bool {
 // decodeL2TP reads data messages of version 2 (RFC 2661), which carry PPP.
 func (p *Packet) decodeL2TP(inner *Packet) bool {
 	b := p.Payload
+	// Reject packets too short for an IP header, control messages (flag 0x80), other versions and tunnels nested too
+	// deeply.
 	if len(b) < 6+20 || b[0]&0x80 != 0 || b[1]&0x0f != 2 || p.Depth >= TunnelDepthMax {
 		return false
 	}
@@ -129,6 +137,8 @@ func (p *Packet) decodeVXLAN(inner *Packet) bool {
 	return true
 }
 
+// decodeGeneve decodes Geneve (RFC 8926). The first byte holds the version, which must be 0, in its top two bits, and
+// the length of the options, in units of 4 bytes, in the rest.
 func (p *Packet) decodeGeneve(inner *Packet) bool {
 	b := p.Payload
 	if len(b) < 8 || b[0]>>6 != 0 {
@@ -167,7 +177,7 @@ func (p *Packet) decodeTeredo(inner *Packet) bool {
 	if n := int(binary.BigEndian.Uint16(b[4:])); n+40 != len(b) {
 		return false
 	}
-	switch Proto(b[6]) { // known next headers only
+	switch Proto(b[6]) { // Accept only known next headers. The numbers are hop-by-hop (0), routing (43), fragment (44), none (59) and destination options (60).
 	case 0, ProtoTCP, ProtoUDP, 43, 44, ProtoESP, ProtoAH, ProtoICMPv6, 59, 60:
 	default:
 		return false
