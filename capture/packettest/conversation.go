@@ -54,8 +54,8 @@ func (c *Capture) UDP(src, dst netip.AddrPort, payload []byte) {
 type Conversation struct {
 	capture    *Capture
 	addr       [2]netip.AddrPort // indexed by the packet.Direction in which each side sends
-	isn        [2]uint32
-	next       [2]uint32
+	initialSeq [2]uint32
+	nextSeq    [2]uint32
 	Window     uint16
 	MSS        int // larger sends are split into segments
 	NoAutoAck  bool
@@ -66,12 +66,12 @@ type Conversation struct {
 // TCP begins a connection; nothing is sent yet.
 func (c *Capture) TCP(client, server netip.AddrPort) *Conversation {
 	return &Conversation{
-		capture: c,
-		addr:    [2]netip.AddrPort{client, server},
-		isn:     [2]uint32{1000, 0xfffffff0},
-		next:    [2]uint32{1000, 0xfffffff0},
-		Window:  65535,
-		MSS:     1460,
+		capture:    c,
+		addr:       [2]netip.AddrPort{client, server},
+		initialSeq: [2]uint32{1000, 0xfffffff0},
+		nextSeq:    [2]uint32{1000, 0xfffffff0},
+		Window:     65535,
+		MSS:        1460,
 	}
 }
 
@@ -89,17 +89,17 @@ func (c *Conversation) Raw(dir packet.Direction, seq, ack uint32, flags uint8, p
 
 // Handshake sends SYN, SYN/ACK, ACK.
 func (c *Conversation) Handshake() *Conversation {
-	c.Raw(packet.ToServer, c.next[0], 0, packet.SYN, nil)
-	c.next[0]++
-	c.Raw(packet.ToClient, c.next[1], c.next[0], packet.SYN|packet.ACK, nil)
-	c.next[1]++
+	c.Raw(packet.ToServer, c.nextSeq[0], 0, packet.SYN, nil)
+	c.nextSeq[0]++
+	c.Raw(packet.ToClient, c.nextSeq[1], c.nextSeq[0], packet.SYN|packet.ACK, nil)
+	c.nextSeq[1]++
 	c.Ack(packet.ToServer)
 	return c
 }
 
 // Ack sends an empty segment that acknowledges all data from the other side.
 func (c *Conversation) Ack(dir packet.Direction) *Conversation {
-	c.Raw(dir, c.next[dir], c.next[dir.Other()], packet.ACK, nil)
+	c.Raw(dir, c.nextSeq[dir], c.nextSeq[dir.Other()], packet.ACK, nil)
 	return c
 }
 
@@ -107,8 +107,8 @@ func (c *Conversation) Ack(dir packet.Direction) *Conversation {
 func (c *Conversation) Send(dir packet.Direction, data []byte) *Conversation {
 	for len(data) > 0 {
 		n := min(len(data), c.MSS)
-		c.Raw(dir, c.next[dir], c.next[dir.Other()], packet.ACK|packet.PSH, data[:n])
-		c.next[dir] += uint32(n)
+		c.Raw(dir, c.nextSeq[dir], c.nextSeq[dir.Other()], packet.ACK|packet.PSH, data[:n])
+		c.nextSeq[dir] += uint32(n)
 		data = data[n:]
 	}
 	if !c.NoAutoAck {
@@ -119,23 +119,23 @@ func (c *Conversation) Send(dir packet.Direction, data []byte) *Conversation {
 
 // Lose advances a side as if it had sent n bytes that the capture missed. The other side acknowledges them.
 func (c *Conversation) Lose(dir packet.Direction, n int) *Conversation {
-	c.next[dir] += uint32(n)
+	c.nextSeq[dir] += uint32(n)
 	c.Ack(dir.Other())
 	return c
 }
 
 // Close sends FINs of both sides and their acknowledgements, the client first.
 func (c *Conversation) Close() *Conversation {
-	c.Raw(packet.ToServer, c.next[0], c.next[1], packet.FIN|packet.ACK, nil)
-	c.next[0]++
-	c.Raw(packet.ToClient, c.next[1], c.next[0], packet.FIN|packet.ACK, nil)
-	c.next[1]++
+	c.Raw(packet.ToServer, c.nextSeq[0], c.nextSeq[1], packet.FIN|packet.ACK, nil)
+	c.nextSeq[0]++
+	c.Raw(packet.ToClient, c.nextSeq[1], c.nextSeq[0], packet.FIN|packet.ACK, nil)
+	c.nextSeq[1]++
 	c.Ack(packet.ToServer)
 	return c
 }
 
 // Next returns the sequence number a side would use next.
-func (c *Conversation) Next(dir packet.Direction) uint32 { return c.next[dir] }
+func (c *Conversation) Next(dir packet.Direction) uint32 { return c.nextSeq[dir] }
 
 // Skip moves a side's sequence number without sending anything.
-func (c *Conversation) Skip(dir packet.Direction, n int) { c.next[dir] += uint32(n) }
+func (c *Conversation) Skip(dir packet.Direction, n int) { c.nextSeq[dir] += uint32(n) }
