@@ -104,6 +104,7 @@ func UDP(src, dst netip.AddrPort, payload []byte) []byte {
 	binary.BigEndian.PutUint16(b[4:], uint16(8+len(payload)))
 	b = append(b, payload...)
 	sum := transportSum(src.Addr(), dst.Addr(), 17, b)
+	// In UDP, zero means that there is no checksum, so a computed zero is sent as all ones.
 	if sum == 0 {
 		sum = 0xffff
 	}
@@ -137,6 +138,7 @@ func onesSum(b []byte) uint16 {
 	return uint16(sum)
 }
 
+// transportSum returns the checksum of segment, including the IPv4 or IPv6 pseudo header.
 func transportSum(src, dst netip.Addr, proto uint8, segment []byte) uint16 {
 	var b []byte
 	b = append(b, src.AsSlice()...)

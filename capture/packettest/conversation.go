@@ -63,7 +63,8 @@ type Conversation struct {
 	tsval      uint32
 }
 
-// TCP begins a connection; nothing is sent yet.
+// TCP begins a connection; nothing is sent yet. The server's initial sequence number is just below 2^32, so its
+// sequence numbers soon wrap around.
 func (c *Capture) TCP(client, server netip.AddrPort) *Conversation {
 	return &Conversation{
 		capture:    c,
@@ -81,6 +82,7 @@ func (c *Conversation) Raw(dir packet.Direction, seq, ack uint32, flags uint8, p
 	t := TCP{SrcPort: src.Port(), DstPort: dst.Port(), Seq: seq, Ack: ack, Flags: flags, Window: c.Window}
 	if c.Timestamps {
 		c.tsval++
+		// The options are two NOPs and a timestamp (kind 8, length 10) whose echo reply is zero.
 		t.Options = binary.BigEndian.AppendUint32([]byte{1, 1, 8, 10}, c.tsval)
 		t.Options = binary.BigEndian.AppendUint32(t.Options, 0)
 	}
