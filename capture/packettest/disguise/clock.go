@@ -25,12 +25,12 @@ func timestampScripts() []script {
 	add("future-decoy", seg{data: Harmless, ts: 1 << 30}, attack)
 	add("future-ack", seg{ts: 1 << 30}, attack)
 	add("future-ack-lost", seg{ts: 1 << 30, ttl: 2}, attack)
-	add("future-keepalive", seg{at: -1, ts: 1 << 30}, attack)
-	add("future-out-of-order", seg{at: 40, data: Attack[40:], ts: 1 << 30}, attackPart(0, 40))
+	add("future-keepalive", seg{offset: -1, ts: 1 << 30}, attack)
+	add("future-out-of-order", seg{offset: 40, data: Attack[40:], ts: 1 << 30}, attackPart(0, 40))
 	add("ack-old", seg{ts: -50_000}, attack)
 	add("rst-old", seg{flags: rst, ts: -50_000}, attack)
 	add("fin-old", seg{flags: fin | ack, ts: -50_000}, attack)
-	add("missing-some", attackPart(0, 10), seg{at: 10, data: Attack[10:30], noTS: true}, attackPart(30, len(Attack)))
+	add("missing-some", attackPart(0, 10), seg{offset: 10, data: Attack[10:30], noTS: true}, attackPart(30, len(Attack)))
 	add("missing-decoy", seg{data: Harmless, noTS: true}, attack)
 	add("missing-all", seg{data: Attack, noTS: true})
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
@@ -39,7 +39,7 @@ func timestampScripts() []script {
 	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: tsOption(9)},
 		attackPart(9, len(Attack))),
 		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: tsOption(9)},
-			seg{at: 9, data: Attack[9:], opts: tsOption(1)}),
+			seg{offset: 9, data: Attack[9:], opts: tsOption(1)}),
 		segmentScript("ts-not-negotiated-falls-decoy", seg{opts: tsOption(9)}, seg{data: Harmless, opts: tsOption(1)},
 			attack),
 		script{"ts-twice", func(sb *sessionBuilder) {
@@ -48,12 +48,12 @@ func timestampScripts() []script {
 				sb.send(toServer, seg{data: Attack, opts: tsOption(0)})
 			}).run(sb)
 		}})
-	for _, at := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
+	for _, startClock := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
 		list = append(list, script{
-			fmt.Sprintf("ts-from-%x", at),
+			fmt.Sprintf("ts-from-%x", startClock),
 			func(sb *sessionBuilder) {
 				sb.useTimestamps = true
-				sb.clock = at
+				sb.clock = startClock
 				sb.exchange(Attack)
 			},
 		})
@@ -64,7 +64,7 @@ func timestampScripts() []script {
 // clockJumpScripts returns captures in which time jumps backward or forward.
 func clockJumpScripts() []script {
 	var list []script
-	jump := func(name string, d time.Duration) {
+	addJump := func(name string, d time.Duration) {
 		for _, timestamps := range []bool{false, true} {
 			suffix := ""
 			if timestamps {
@@ -138,7 +138,7 @@ func clockJumpScripts() []script {
 		{"pause-4000s", 4000 * time.Second},
 		{"pause-5y", 5 * 365 * 24 * time.Hour},
 	} {
-		jump(d.name, d.d)
+		addJump(d.name, d.d)
 	}
 	return list
 }

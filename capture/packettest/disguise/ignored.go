@@ -21,20 +21,20 @@ func ignoredSegmentScripts() []script {
 			sb.close()
 		}}
 	}
-	urgent := seg{at: 9, data: "x", flags: packet.URG | packet.ACK, urgent: 1}
+	urgent := seg{offset: 9, data: "x", flags: packet.URG | packet.ACK, urgent: 1}
 	with := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	return []script{
-		afterFirstHalf("stamp-ack-ahead", true, seg{at: 9, ts: future, ack: 1000}, rest),
-		afterFirstHalf("stamp-ack-ahead-data", true, seg{at: 9, data: "x", ts: future, ack: 1000}, rest),
-		afterFirstHalf("stamp-ack-behind", true, seg{at: 9, ts: future, ack: -200_000}, rest),
-		afterFirstHalf("stamp-ack-behind-decoy", true, seg{at: 9, ts: future, ack: -200_000},
-			seg{at: 9, data: Harmless[9:]}, with(rest, func(s *seg) { s.ts = future })),
+		afterFirstHalf("stamp-ack-ahead", true, seg{offset: 9, ts: future, ack: 1000}, rest),
+		afterFirstHalf("stamp-ack-ahead-data", true, seg{offset: 9, data: "x", ts: future, ack: 1000}, rest),
+		afterFirstHalf("stamp-ack-behind", true, seg{offset: 9, ts: future, ack: -200_000}, rest),
+		afterFirstHalf("stamp-ack-behind-decoy", true, seg{offset: 9, ts: future, ack: -200_000},
+			seg{offset: 9, data: Harmless[9:]}, with(rest, func(s *seg) { s.ts = future })),
 		afterFirstHalf("stamp-ack-behind-hole", true, attackPart(40, 50),
-			seg{at: 9, data: "x", ts: future, ack: -200_000}, rest),
+			seg{offset: 9, data: "x", ts: future, ack: -200_000}, rest),
 		afterFirstHalf("urgent-ack-ahead", false, with(urgent, func(s *seg) { s.ack = 1000 }), rest),
 		afterFirstHalf("urgent-ttl", false, with(urgent, func(s *seg) { s.ttl = 2 }), rest),
 		afterFirstHalf("urgent-checksum-ip", false, with(urgent, func(s *seg) { s.badIP = true }), rest),
-		afterFirstHalf("fin-ack-ahead", false, seg{at: 9, flags: packet.FIN | packet.ACK, ack: 1000}, rest),
-		afterFirstHalf("fin-ack-behind", false, seg{at: 9, flags: packet.FIN | packet.ACK, ack: -200_000}, rest),
+		afterFirstHalf("fin-ack-ahead", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ack: 1000}, rest),
+		afterFirstHalf("fin-ack-behind", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ack: -200_000}, rest),
 	}
 }

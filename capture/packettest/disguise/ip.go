@@ -23,11 +23,11 @@ type frag struct {
 // sendFragments sends the listed fragments of an IPv4 or IPv6 packet, all with the identification id.
 func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	v6 := ip[0]>>4 == 6
-	header := 20
+	headerLen := 20
 	if v6 {
-		header = 40
+		headerLen = 40
 	}
-	body := ip[header:]
+	body := ip[headerLen:]
 	for _, f := range list {
 		sb.wait(f.wait)
 		b := bytes.Clone(body[min(f.from, len(body)):min(f.to, len(body))])
@@ -165,11 +165,11 @@ func commonFragmentScripts(prefix string) []script {
 		requestScript(prefix+"-whole-of-same-id-between", func(sb *sessionBuilder) {
 			pkt := sb.ipPacket(toServer, seg{data: Attack})
 			sb.sendFragments(pkt, 99, thirds[0])
-			sb.send(toServer, seg{at: 5000, id: 99})
+			sb.send(toServer, seg{offset: 5000, id: 99})
 			sb.sendFragments(pkt, 99, thirds[1], thirds[2])
 		}),
 		script{prefix + "-syn", func(sb *sessionBuilder) {
-			pkt := sb.ipPacket(toServer, seg{at: -1, flags: syn, opts: synOptions[:]})
+			pkt := sb.ipPacket(toServer, seg{offset: -1, flags: syn, opts: synOptions[:]})
 			sb.sendFragments(pkt, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
 			sb.synAck()
 			sb.send(toServer, seg{})
@@ -258,7 +258,7 @@ func ipv6ExtensionScripts() []script {
 	}), requestScript("frag6-atomic-decoy-between", func(sb *sessionBuilder) {
 		pkt := sb.ipPacket(toServer, seg{data: Attack})
 		sb.sendFragments(pkt, 99, frag{from: 0, to: 24})
-		sb.sendFragments(sb.ipPacket(toServer, seg{at: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
+		sb.sendFragments(sb.ipPacket(toServer, seg{offset: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
 		sb.sendFragments(pkt, 99, frag{from: 24, to: packetEnd})
 	}))
 	padN := []byte{1, 4, 0, 0, 0, 0}

@@ -23,7 +23,7 @@ const (
 
 // seg is one TCP segment. Offsets count from the first byte after the SYN.
 type seg struct {
-	at     int
+	offset int
 	data   string
 	flags  uint8  // zero means ACK, with PSH if there is data
 	noAck  bool   // no ACK flag, and acknowledgement number zero
@@ -90,7 +90,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	t := packettest.TCP{
 		SrcPort: src.Port(),
 		DstPort: dst.Port(),
-		Seq:     sb.isn[dir] + 1 + uint32(s.at),
+		Seq:     sb.isn[dir] + 1 + uint32(s.offset),
 		Flags:   s.flags,
 		Window:  64240,
 		Urgent:  s.urgent,
@@ -150,11 +150,11 @@ func (sb *sessionBuilder) send(dir packet.Direction, list ...seg) {
 var synOptions = [...]byte{2, 4, 5, 0xb4, 1, 3, 3, 7}
 
 func (sb *sessionBuilder) syn() {
-	sb.send(toServer, seg{at: -1, flags: packet.SYN, opts: synOptions[:]})
+	sb.send(toServer, seg{offset: -1, flags: packet.SYN, opts: synOptions[:]})
 }
 
 func (sb *sessionBuilder) synAck() {
-	sb.send(toClient, seg{at: -1, flags: packet.SYN | packet.ACK, opts: synOptions[:]})
+	sb.send(toClient, seg{offset: -1, flags: packet.SYN | packet.ACK, opts: synOptions[:]})
 }
 
 func (sb *sessionBuilder) handshake() {
@@ -165,7 +165,7 @@ func (sb *sessionBuilder) handshake() {
 
 // sendRequest sends client data in order.
 func (sb *sessionBuilder) sendRequest(data string) {
-	sb.send(toServer, seg{at: sb.next[0], data: data})
+	sb.send(toServer, seg{offset: sb.next[0], data: data})
 	sb.next[0] += len(data)
 }
 
@@ -174,17 +174,17 @@ func (sb *sessionBuilder) markReceived(n int) { sb.next[0] += n }
 
 // sendResponse sends the server's ACK, its response and the client's ACK.
 func (sb *sessionBuilder) sendResponse() {
-	sb.send(toClient, seg{at: sb.next[1]}, seg{at: sb.next[1], data: Answer})
+	sb.send(toClient, seg{offset: sb.next[1]}, seg{offset: sb.next[1], data: Answer})
 	sb.next[1] += len(Answer)
-	sb.send(toServer, seg{at: sb.next[0]})
+	sb.send(toServer, seg{offset: sb.next[0]})
 }
 
 func (sb *sessionBuilder) close() {
-	sb.send(toServer, seg{at: sb.next[0], flags: packet.FIN | packet.ACK})
+	sb.send(toServer, seg{offset: sb.next[0], flags: packet.FIN | packet.ACK})
 	sb.next[0]++
-	sb.send(toClient, seg{at: sb.next[1], flags: packet.FIN | packet.ACK})
+	sb.send(toClient, seg{offset: sb.next[1], flags: packet.FIN | packet.ACK})
 	sb.next[1]++
-	sb.send(toServer, seg{at: sb.next[0]})
+	sb.send(toServer, seg{offset: sb.next[0]})
 }
 
 // exchange writes an ordinary session with the given request.

@@ -21,7 +21,7 @@ func teardownScripts() []script {
 	addBeforeAndMid := func(name string, s seg) {
 		list = append(list, segmentScript(name, s, seg{data: Attack}))
 		mid := s
-		mid.at += 10
+		mid.offset += 10
 		list = append(list, segmentScript(name+"-mid", attackPart(0, 10), mid, attackPart(10, len(Attack))))
 	}
 	for _, f := range []struct {
@@ -29,11 +29,11 @@ func teardownScripts() []script {
 		flags uint8
 	}{{"rst", rst}, {"rst-ack", rst | ack}, {"fin", fin | ack}} {
 		addBeforeAndMid(f.name+"-exact", seg{flags: f.flags})
-		addBeforeAndMid(f.name+"-in-window", seg{at: 5000, flags: f.flags})
-		addBeforeAndMid(f.name+"-in-window-little", seg{at: 1, flags: f.flags})
-		addBeforeAndMid(f.name+"-after-window", seg{at: 1 << 30, flags: f.flags})
-		addBeforeAndMid(f.name+"-before-window", seg{at: -1, flags: f.flags})
-		addBeforeAndMid(f.name+"-far-before", seg{at: -100_000, flags: f.flags})
+		addBeforeAndMid(f.name+"-in-window", seg{offset: 5000, flags: f.flags})
+		addBeforeAndMid(f.name+"-in-window-little", seg{offset: 1, flags: f.flags})
+		addBeforeAndMid(f.name+"-after-window", seg{offset: 1 << 30, flags: f.flags})
+		addBeforeAndMid(f.name+"-before-window", seg{offset: -1, flags: f.flags})
+		addBeforeAndMid(f.name+"-far-before", seg{offset: -100_000, flags: f.flags})
 		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
 		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
 		addBeforeAndMid(f.name+"-lost", seg{flags: f.flags, ttl: 2})
@@ -43,11 +43,11 @@ func teardownScripts() []script {
 			sb.send(toClient, seg{flags: f.flags})
 			sb.send(toServer, seg{data: Attack})
 		}), requestScript(f.name+"-server-in-window", func(sb *sessionBuilder) {
-			sb.send(toClient, seg{at: 5000, flags: f.flags})
+			sb.send(toClient, seg{offset: 5000, flags: f.flags})
 			sb.send(toServer, seg{data: Attack})
 		}), script{f.name + "-before-synack", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toServer, seg{flags: f.flags, at: 7})
+			sb.send(toServer, seg{flags: f.flags, offset: 7})
 			sb.synAck()
 			sb.send(toServer, seg{})
 			sb.sendRequest(Attack)
@@ -64,14 +64,14 @@ func teardownScripts() []script {
 		}}, script{f.name + "-after-synack", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toServer, seg{flags: f.flags, at: 100})
+			sb.send(toServer, seg{flags: f.flags, offset: 100})
 			sb.send(toServer, seg{})
 			sb.sendRequest(Attack)
 			sb.sendResponse()
 			sb.close()
 		}}, script{f.name + "-server-before-synack", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{flags: f.flags, at: 5})
+			sb.send(toClient, seg{flags: f.flags, offset: 5})
 			sb.synAck()
 			sb.send(toServer, seg{})
 			sb.sendRequest(Attack)
@@ -83,13 +83,13 @@ func teardownScripts() []script {
 		segmentScript("fin-with-request", seg{data: Attack, flags: fin | ack}),
 		segmentScript("fin-christmas", seg{data: Attack, flags: fin | ack | packet.PSH | packet.URG}),
 		segmentScript("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
-		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{at: len(Attack), flags: fin | ack},
+		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{offset: len(Attack), flags: fin | ack},
 			attackPart(0, 20)),
 		requestScript("fin-then-data-next", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{flags: fin | ack}, seg{at: 1, data: Attack})
+			sb.send(toServer, seg{flags: fin | ack}, seg{offset: 1, data: Attack})
 			sb.markReceived(1)
 		}),
-		segmentScript("fin-early-data", attackPart(0, 10), seg{at: 10, flags: fin | ack}, attackPart(10, len(Attack))),
+		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack}, attackPart(10, len(Attack))),
 	)
 }
 
@@ -102,43 +102,43 @@ func unusualHandshakeScripts() []script {
 	return []script{
 		handshakeScript("plain", func(sb *sessionBuilder) { sb.handshake() }),
 		handshakeScript("open-ecn", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{at: -1, flags: syn | 0xc0, opts: synOptions[:]})
-			sb.send(toClient, seg{at: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | 0xc0, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-syn-push-urg", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{at: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-syn-fin", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{at: -1, flags: syn | fin, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | fin, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-syn-rst", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{at: -1, flags: syn | rst, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | rst, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-no-third", func(sb *sessionBuilder) { sb.syn(); sb.synAck() }),
 		handshakeScript("open-split-handshake", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{at: -1})
-			sb.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			sb.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1})
+			sb.send(toClient, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | ack, opts: synOptions[:]})
 			sb.send(toClient, seg{})
 		}),
 		handshakeScript("open-split-handshake-3", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			sb.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | ack, opts: synOptions[:]})
 			sb.send(toClient, seg{})
 		}),
 		handshakeScript("open-simultaneous", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
-			sb.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, flags: syn | ack, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
@@ -152,25 +152,25 @@ func unusualHandshakeScripts() []script {
 		handshakeScript("synack-other-last", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: 77_000, flags: syn | ack, opts: synOptions[:]})
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("synack-other-first", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: 77_000, flags: syn | ack, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("synack-wrong-ack-first", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("synack-wrong-ack-last", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-third-wrong-ack", func(sb *sessionBuilder) {
@@ -181,7 +181,7 @@ func unusualHandshakeScripts() []script {
 		handshakeScript("open-third-wrong-seq", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toServer, seg{at: 900}, seg{})
+			sb.send(toServer, seg{offset: 900}, seg{})
 		}),
 	}
 }
@@ -190,7 +190,7 @@ func unusualHandshakeScripts() []script {
 func synDataScripts() []script {
 	return []script{
 		{"syn-data", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, data: Attack, flags: syn, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 			sb.sendRequest(Attack)
@@ -198,7 +198,7 @@ func synDataScripts() []script {
 			sb.close()
 		}},
 		{"syn-data-decoy", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{at: -1, data: Harmless, flags: syn, opts: synOptions[:]})
+			sb.send(toServer, seg{offset: -1, data: Harmless, flags: syn, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 			sb.sendRequest(Attack)
@@ -207,14 +207,14 @@ func synDataScripts() []script {
 		}},
 		{"syn-data-taken", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{
-				at:    -1,
-				data:  Attack,
-				flags: syn,
-				opts:  append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
+				offset: -1,
+				data:   Attack,
+				flags:  syn,
+				opts:   append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
 			})
 			sb.markReceived(len(Attack))
 			sb.synAck()
-			sb.send(toServer, seg{at: len(Attack)})
+			sb.send(toServer, seg{offset: len(Attack)})
 			sb.sendResponse()
 			sb.close()
 		}},
@@ -244,13 +244,13 @@ func repeatedSYNScripts() []script {
 			name string
 			seg  seg
 		}{
-			{"", seg{at: -1, flags: syn}},
-			{"-other-isn", seg{at: 7_000_000, flags: syn}},
-			{"-in-window", seg{at: 100, flags: syn}},
-			{"-bad-checksum", seg{at: 7_000_000, flags: syn, badSum: true}},
-			{"-lost", seg{at: 7_000_000, flags: syn, ttl: 2}},
-			{"-lower-isn", seg{at: -900, flags: syn}},
-			{"-syn-ack", seg{at: 7_000_000, flags: syn | ack}},
+			{"", seg{offset: -1, flags: syn}},
+			{"-other-isn", seg{offset: 7_000_000, flags: syn}},
+			{"-in-window", seg{offset: 100, flags: syn}},
+			{"-bad-checksum", seg{offset: 7_000_000, flags: syn, badSum: true}},
+			{"-lost", seg{offset: 7_000_000, flags: syn, ttl: 2}},
+			{"-lower-isn", seg{offset: -900, flags: syn}},
+			{"-syn-ack", seg{offset: 7_000_000, flags: syn | ack}},
 		} {
 			s.seg.opts = synOptions[:]
 			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(sb *sessionBuilder) {
@@ -270,12 +270,12 @@ func portReuseScripts() []script {
 		run  func(sb *sessionBuilder)
 	}{
 		{"fin", func(sb *sessionBuilder) { sb.close() }},
-		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{at: sb.next[0], flags: fin | ack}) }},
-		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{at: sb.next[1], flags: fin | ack}) }},
+		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: fin | ack}) }},
+		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: fin | ack}) }},
 		{"none", func(*sessionBuilder) {}},
-		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{at: sb.next[0], flags: rst}) }},
-		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{at: sb.next[1], flags: rst | ack}) }},
-		{"rst-out", func(sb *sessionBuilder) { sb.send(toServer, seg{at: 1_000_000 - 1, flags: rst}) }},
+		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: rst}) }},
+		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: rst | ack}) }},
+		{"rst-out", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: 1_000_000 - 1, flags: rst}) }},
 	}
 	var list []script
 	for _, e := range ends {
@@ -323,7 +323,7 @@ func portReuseScripts() []script {
 		},
 		script{"reuse-refused-first", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{at: -int(sb.isn[1]) - 1, flags: rst | ack})
+			sb.send(toClient, seg{offset: -int(sb.isn[1]) - 1, flags: rst | ack})
 			sb.reconnect(900_000)
 			sb.exchange(Attack)
 		}})

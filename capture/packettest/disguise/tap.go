@@ -31,30 +31,30 @@ func skewedCaptureScripts() []script {
 			sb.send(toClient, seg{}, seg{data: Answer})
 			sb.send(toServer, seg{data: Attack})
 			sb.next[1] += len(Answer)
-			sb.send(toServer, seg{at: sb.next[0]})
+			sb.send(toServer, seg{offset: sb.next[0]})
 			sb.close()
 		}},
 		{"order-ack-captured-before-answer", func(sb *sessionBuilder) {
 			sb.handshake()
 			sb.sendRequest(Attack)
 			sb.next[1] += len(Answer)
-			sb.send(toServer, seg{at: sb.next[0]})
+			sb.send(toServer, seg{offset: sb.next[0]})
 			sb.send(toClient, seg{data: Answer})
 			sb.close()
 		}},
 		{"order-fin-captured-before-answer", func(sb *sessionBuilder) {
 			sb.handshake()
 			sb.sendRequest(Attack)
-			sb.send(toClient, seg{at: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
+			sb.send(toClient, seg{offset: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
 			sb.next[1] += len(Answer) + 1
-			sb.send(toServer, seg{at: sb.next[0]}, seg{at: sb.next[0], flags: fin | ack})
+			sb.send(toServer, seg{offset: sb.next[0]}, seg{offset: sb.next[0], flags: fin | ack})
 		}},
 		requestScript("ack-server-ahead", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: Attack})
 			sb.send(toClient, seg{ack: 5000})
 		}),
 		requestScript("ack-client-ahead", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000})
+			sb.send(toServer, seg{data: Attack}, seg{offset: len(Attack), ack: 5000})
 		}),
 		requestScript("ack-client-ahead-first", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{ack: 5000}, seg{data: Attack})
@@ -65,7 +65,7 @@ func skewedCaptureScripts() []script {
 			sb.send(toClient, seg{data: Answer})
 			sb.next[1] += len(Answer)
 			sb.markReceived(len(Attack))
-			sb.send(toServer, seg{at: sb.next[0]})
+			sb.send(toServer, seg{offset: sb.next[0]})
 			sb.close()
 		}},
 	}
@@ -112,14 +112,14 @@ func captureGapScripts() []script {
 }
 
 // partialCaptureCases returns captures with missing packets, each with and without the Midstream and Async options.
-func partialCaptureCases(number int) []Case {
+func partialCaptureCases(firstNumber int) []Case {
 	var list []Case
-	keep := func(name string, want func(i int, fromClient bool) bool) {
+	addFiltered := func(name string, want func(i int, fromClient bool) bool) {
 		for _, o := range []struct {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
-			sb := newSessionBuilder(number+len(list), false)
+			sb := newSessionBuilder(firstNumber+len(list), false)
 			sb.exchange(Attack)
 			c := *sb.capture
 			c.Frames = nil
@@ -140,16 +140,16 @@ func partialCaptureCases(number int) []Case {
 	}
 	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response.
 	for n := 1; n <= 6; n++ {
-		keep(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
+		addFiltered(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
 	}
-	keep("side-client", func(_ int, client bool) bool { return client })
-	keep("side-server", func(_ int, client bool) bool { return !client })
-	keep("side-client-no-syn", func(i int, client bool) bool { return client && i > 0 })
-	keep("side-server-no-synack", func(i int, client bool) bool { return !client && i > 1 })
-	keep("hole-synack", func(i int, _ bool) bool { return i != 1 })
-	keep("hole-third", func(i int, _ bool) bool { return i != 2 })
-	keep("hole-server-ack", func(i int, _ bool) bool { return i != 4 })
-	keep("hole-request", func(i int, _ bool) bool { return i != 3 })
-	keep("hole-answer", func(i int, _ bool) bool { return i != 5 })
+	addFiltered("side-client", func(_ int, client bool) bool { return client })
+	addFiltered("side-server", func(_ int, client bool) bool { return !client })
+	addFiltered("side-client-no-syn", func(i int, client bool) bool { return client && i > 0 })
+	addFiltered("side-server-no-synack", func(i int, client bool) bool { return !client && i > 1 })
+	addFiltered("hole-synack", func(i int, _ bool) bool { return i != 1 })
+	addFiltered("hole-third", func(i int, _ bool) bool { return i != 2 })
+	addFiltered("hole-server-ack", func(i int, _ bool) bool { return i != 4 })
+	addFiltered("hole-request", func(i int, _ bool) bool { return i != 3 })
+	addFiltered("hole-answer", func(i int, _ bool) bool { return i != 5 })
 	return list
 }

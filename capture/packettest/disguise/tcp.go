@@ -8,14 +8,14 @@ import (
 )
 
 // attackPart returns the segment that carries Attack[from:to].
-func attackPart(from, to int) seg { return seg{at: from, data: Attack[from:to]} }
+func attackPart(from, to int) seg { return seg{offset: from, data: Attack[from:to]} }
 
 // attackThirds splits the attack into three segments. The middle one holds the attack marker.
 func attackThirds() [3]seg {
 	return [3]seg{attackPart(0, 4), attackPart(4, 20), attackPart(20, len(Attack))}
 }
 
-func junk(at, n int, c string) seg { return seg{at: at, data: strings.Repeat(c, n)} }
+func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat(c, n)} }
 
 // segmentationScripts returns cases that vary the order, size and flags of segments.
 func segmentationScripts() []script {
@@ -37,17 +37,17 @@ func segmentationScripts() []script {
 			}
 		}))
 	}
-	with := func(s seg, change func(s *seg)) seg { change(&s); return s }
+	altered := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	harmless := seg{data: Harmless}
 	attack := seg{data: Attack}
 	// addVariants adds five cases for one alteration of a segment. It is applied to a harmless request sent before or
 	// after the attack, to the attack itself, and to junk that overlaps the middle third, in order or queued.
 	addVariants := func(name string, change func(s *seg)) {
-		alteredHarmless := with(harmless, change)
+		alteredHarmless := altered(harmless, change)
 		list = append(list, segmentScript(name+"-decoy", alteredHarmless, attack),
 			segmentScript(name+"-decoy-last", attack, alteredHarmless),
-			segmentScript(name, with(attack, change)))
-		alteredJunk := with(junk(4, 16, "x"), change)
+			segmentScript(name, altered(attack, change)))
+		alteredJunk := altered(junk(4, 16, "x"), change)
 		list = append(list, segmentScript(name+"-decoy-mid", thirds[0], alteredJunk, thirds[1], thirds[2]),
 			segmentScript(name+"-decoy-queued", alteredJunk, thirds[1], thirds[0], thirds[2]))
 	}
@@ -69,7 +69,7 @@ func segmentationScripts() []script {
 	addVariants("ack-behind-far", func(s *seg) { s.ack = -100_000 })
 	addVariants("ack-syn-flag", func(s *seg) { s.flags = packet.SYN | packet.ACK })
 	addVariants("ack-syn-only", func(s *seg) { s.flags = packet.SYN })
-	addVariants("ack-rst-flag", func(s *seg) { s.flags = packet.RST | packet.ACK; s.at += 1 << 20 })
+	addVariants("ack-rst-flag", func(s *seg) { s.flags = packet.RST | packet.ACK; s.offset += 1 << 20 })
 	addVariants("ack-all-flags", func(s *seg) { s.flags = 0xff })
 	addVariants("option-bad-length", func(s *seg) { s.opts = []byte{8, 0, 1, 1} })
 	addVariants("option-unknown", func(s *seg) { s.opts = []byte{253, 4, 1, 1} })
@@ -80,10 +80,10 @@ func segmentationScripts() []script {
 	return append(list,
 		segmentScript("ack-only-flag", seg{data: Attack, flags: packet.ACK}),
 		requestScript("tiny-keepalive-garbage", func(sb *sessionBuilder) {
-			sb.send(toServer, attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, len(Attack)))
+			sb.send(toServer, attackPart(0, 10), seg{offset: 9, data: "#"}, attackPart(10, len(Attack)))
 		}),
 		requestScript("tiny-keepalive-empty", func(sb *sessionBuilder) {
-			sb.send(toServer, attackPart(0, 10), seg{at: 9}, attackPart(10, len(Attack)))
+			sb.send(toServer, attackPart(0, 10), seg{offset: 9}, attackPart(10, len(Attack)))
 		}),
 		requestScript("tiny-hole-in-header", func(sb *sessionBuilder) {
 			sb.send(toServer, attackPart(0, 40), attackPart(41, len(Attack)))
@@ -100,7 +100,7 @@ func segmentationScripts() []script {
 			urgent: 10,
 		}),
 		segmentScript("urgent-in-uri-own", attackPart(0, 9),
-			seg{at: 9, data: "X", flags: packet.URG | packet.ACK, urgent: 1}, seg{at: 10, data: Attack[9:]}),
+			seg{offset: 9, data: "X", flags: packet.URG | packet.ACK, urgent: 1}, seg{offset: 10, data: Attack[9:]}),
 		segmentScript("urgent-at-end", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: uint16(len(Attack))}),
 		segmentScript("urgent-beyond", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: 1000}),
 		segmentScript("urgent-first", seg{data: "X" + Attack, flags: packet.URG | packet.ACK, urgent: 1}),
@@ -131,8 +131,8 @@ func segmentationScripts() []script {
 		segmentScript("window-beyond-decoy-near", junk(9_000_000, 10, "x"), attack),
 		segmentScript("window-far-inside", junk(60_000, 10, "x"), attack),
 		segmentScript("window-before-decoy", junk(-10, 10, "x"), attack),
-		segmentScript("window-before-straddle", seg{at: -10, data: "xxxxxxxxxx" + Attack}),
-		segmentScript("window-before-straddle-decoy", seg{at: -10, data: "xxxxxxxxxx" + Harmless}, attack),
+		segmentScript("window-before-straddle", seg{offset: -10, data: "xxxxxxxxxx" + Attack}),
+		segmentScript("window-before-straddle-decoy", seg{offset: -10, data: "xxxxxxxxxx" + Harmless}, attack),
 	)
 }
 
@@ -177,7 +177,7 @@ func overlapScripts() []script {
 		segmentScript("overlap-grows", attackPart(0, 4), attackPart(0, 10), attackPart(0, 30),
 			attackPart(0, len(Attack))),
 		segmentScript("overlap-grows-decoy", attackPart(0, 4), seg{data: "GET /good-"}, attackPart(0, len(Attack))),
-		segmentScript("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, attackPart(4, 20),
+		segmentScript("overlap-staircase", seg{offset: 8, data: "xxxx"}, seg{offset: 6, data: "yyyy"}, attackPart(4, 20),
 			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
 	// oneByteJunk overlaps the attack marker with one-byte junk segments, sent before or after the true bytes.
@@ -222,21 +222,21 @@ func overlapScripts() []script {
 // urgentDataScripts returns cases with urgent bytes, which applications do not read inline.
 func urgentDataScripts() []script {
 	urg := func(at int, data string, pointer int) seg {
-		return seg{at: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
+		return seg{offset: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
 	}
 	withXAt := func(n int) string { return Attack[:n] + "X" + Attack[n:] }
 	list := []script{
 		segmentScript("urgent-second-segment", attackPart(0, 9), urg(9, "X"+Attack[9:], 1)),
-		segmentScript("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{at: 10, data: Attack[9:]}),
-		segmentScript("urgent-pointer-ahead", urg(0, Attack[:9], 10), seg{at: 9, data: "X" + Attack[9:]}),
+		segmentScript("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{offset: 10, data: Attack[9:]}),
+		segmentScript("urgent-pointer-ahead", urg(0, Attack[:9], 10), seg{offset: 9, data: "X" + Attack[9:]}),
 		segmentScript("urgent-pointer-ahead-flag-again", urg(0, Attack[:9], 10), urg(9, "X"+Attack[9:], 1)),
 		segmentScript("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4),
-			seg{at: 14, data: Attack[12:]}),
-		segmentScript("urgent-out-of-order", seg{at: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
+			seg{offset: 14, data: Attack[12:]}),
+		segmentScript("urgent-out-of-order", seg{offset: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
 		segmentScript("urgent-twice", urg(0, withXAt(9), 10), urg(0, withXAt(9), 10)),
 		segmentScript("urgent-then-plain", urg(0, withXAt(9), 10), seg{data: withXAt(9)}),
 		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urg(9, "X", 1), attackPart(9, 9),
-			seg{at: 10, data: Attack[9:]}),
+			seg{offset: 10, data: Attack[9:]}),
 		segmentScript("urgent-in-header", urg(0, withXAt(40), 41)),
 		segmentScript("urgent-of-attack", urg(0, Attack, 9)),
 		segmentScript("urgent-fin", seg{data: withXAt(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
@@ -252,31 +252,31 @@ func urgentDataScripts() []script {
 // combinedScripts returns cases that use two techniques at once.
 func combinedScripts() []script {
 	thirds := attackThirds()
-	shift := func(s seg, n int) seg { s.at += n; return s }
-	rst := seg{at: 300, flags: packet.RST}
-	syn := seg{at: 4000, flags: packet.SYN, opts: synOptions[:]}
+	shift := func(s seg, n int) seg { s.offset += n; return s }
+	rst := seg{offset: 300, flags: packet.RST}
+	syn := seg{offset: 4000, flags: packet.SYN, opts: synOptions[:]}
 	return []script{
 		segmentScript("mixed-rst-syn", rst, syn, seg{data: Attack}),
 		segmentScript("mixed-syn-rst", syn, rst, seg{data: Attack}),
 		segmentScript("mixed-rst-syn-mid", thirds[0], rst, syn, thirds[1], thirds[2]),
-		segmentScript("mixed-fin-then-rst", seg{at: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
+		segmentScript("mixed-fin-then-rst", seg{offset: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
 		segmentScript("mixed-reorder-retransmit", thirds[2], thirds[1], thirds[2], thirds[1], thirds[0]),
 		segmentScript("mixed-reorder-overlap-junk", thirds[2], shift(junk(4, 20, "x"), 0), thirds[1], thirds[0]),
-		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, 20),
-			seg{at: 19, data: "#"}, attackPart(20, len(Attack))),
+		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{offset: 9, data: "#"}, attackPart(10, 20),
+			seg{offset: 19, data: "#"}, attackPart(20, len(Attack))),
 		segmentScript("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}),
-		segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{at: 1, data: "XX"}, seg{data: Attack}),
+		segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{offset: 1, data: "XX"}, seg{data: Attack}),
 		requestScript("mixed-urgent-two-ack", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: Attack[:9] + "X", flags: packet.URG | packet.ACK, urgent: 10})
 			sb.next[0] = 10
 			sb.send(toClient, seg{})
-			sb.send(toServer, seg{at: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4},
-				seg{at: 14, data: Attack[12:]})
+			sb.send(toServer, seg{offset: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4},
+				seg{offset: 14, data: Attack[12:]})
 		}),
 		requestScript("mixed-ack-between", func(sb *sessionBuilder) {
 			for i, s := range thirds {
 				sb.send(toServer, s)
-				sb.next[0] = s.at + len(s.data)
+				sb.next[0] = s.offset + len(s.data)
 				sb.send(toClient, seg{ack: -i})
 			}
 		}),
@@ -284,7 +284,7 @@ func combinedScripts() []script {
 			sb.send(toServer, seg{data: Attack})
 			sb.next[0] = 10
 			sb.send(toClient, seg{})
-			sb.send(toServer, seg{at: 10, data: Harmless[10:]})
+			sb.send(toServer, seg{offset: 10, data: Harmless[10:]})
 		}),
 		requestScript("mixed-answer-begins-early", func(sb *sessionBuilder) {
 			sb.send(toServer, thirds[0], thirds[1])
@@ -293,7 +293,7 @@ func combinedScripts() []script {
 			sb.next[1] = 20
 			sb.send(toServer, thirds[2])
 			sb.next[0] = len(Attack)
-			sb.send(toClient, seg{at: 20, data: Answer[20:]})
+			sb.send(toClient, seg{offset: 20, data: Answer[20:]})
 			sb.next[1] = 0
 		}),
 	}

@@ -119,18 +119,18 @@ func linkEncapsulations() []encapsulation {
 func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
 	vxlanFrame := func(port uint16, head []byte) func([]byte) []byte {
-		return func(inEthernet []byte) []byte { return ethernet(sb.outerUDP(port, join(head, ethernet(inEthernet)))) }
+		return func(ipPacket []byte) []byte { return ethernet(sb.outerUDP(port, join(head, ethernet(ipPacket)))) }
 	}
-	ip := func(f func(inEthernet []byte) []byte) func([]byte) []byte {
+	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
-	over6 := func(next uint8) func([]byte) []byte {
-		return ip(func(b []byte) []byte {
+	overIPv6 := func(next uint8) func([]byte) []byte {
+		return withEthernet(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), next, b)
 		})
 	}
 	nested := func(n int) func([]byte) []byte {
-		return ip(func(b []byte) []byte {
+		return withEthernet(func(b []byte) []byte {
 			for range n {
 				b = sb.outerIP(4, b)
 			}
@@ -148,11 +148,11 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"gre-in-vxlan", func(b []byte) []byte {
 			return ethernet(sb.outerUDP(4789, join(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
 		}},
-		{"ipip-in-geneve-in-gre", ip(func(b []byte) []byte {
+		{"ipip-in-geneve-in-gre", withEthernet(func(b []byte) []byte {
 			return sb.gre(0, 0x0800, nil, sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
 		})},
-		{"gtp-u-in-gre", ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gtpU(0x30, nil, b)) })},
-		{"erspan-2-vlan", ip(func(b []byte) []byte {
+		{"gtp-u-in-gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gtpU(0x30, nil, b)) })},
+		{"erspan-2-vlan", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, withVLANTags(0x8100)(b))
 		})},
 		{"vxlan", vxlanFrame(4789, vxlan)},
@@ -171,75 +171,75 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		},
 		{
 			"vxlan-gpe",
-			ip(func(b []byte) []byte { return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) }),
+			withEthernet(func(b []byte) []byte { return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) }),
 		},
 		{"vxlan-over-6", func(b []byte) []byte {
 			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
 			d := netip.MustParseAddrPort("[fd00:9::2]:4789")
 			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, join(vxlan, ethernet(b)))))
 		}},
-		{"geneve", ip(func(b []byte) []byte {
+		{"geneve", withEthernet(func(b []byte) []byte {
 			return sb.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
 		})},
-		{"geneve-ip", ip(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) })},
-		{"geneve-options", ip(func(b []byte) []byte {
+		{"geneve-ip", withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) })},
+		{"geneve-options", withEthernet(func(b []byte) []byte {
 			return sb.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
 		})},
-		{"gre", ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, b) })},
-		{"gre-key", ip(func(b []byte) []byte { return sb.gre(0x2000, 0x0800, make([]byte, 4), b) })},
-		{"gre-all", ip(func(b []byte) []byte { return sb.gre(0xb000, 0x0800, make([]byte, 12), b) })},
-		{"gre-sequence", ip(func(b []byte) []byte { return sb.gre(0x1000, 0x0800, make([]byte, 4), b) })},
-		{"gre-ethernet", ip(func(b []byte) []byte { return sb.gre(0, 0x6558, nil, ethernet(b)) })},
-		{"gre-nvgre", ip(func(b []byte) []byte { return sb.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) })},
-		{"gre-mpls", ip(func(b []byte) []byte { return sb.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
-		{"gre-in-gre", ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) })},
-		{"gre-ppp", ip(func(b []byte) []byte {
+		{"gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, b) })},
+		{"gre-key", withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x0800, make([]byte, 4), b) })},
+		{"gre-all", withEthernet(func(b []byte) []byte { return sb.gre(0xb000, 0x0800, make([]byte, 12), b) })},
+		{"gre-sequence", withEthernet(func(b []byte) []byte { return sb.gre(0x1000, 0x0800, make([]byte, 4), b) })},
+		{"gre-ethernet", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x6558, nil, ethernet(b)) })},
+		{"gre-nvgre", withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) })},
+		{"gre-mpls", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
+		{"gre-in-gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) })},
+		{"gre-ppp", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
 		})},
-		{"gre-wccp", ip(func(b []byte) []byte { return sb.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
-		{"gre-reserved", ip(func(b []byte) []byte { return sb.gre(0x0008, 0x0800, nil, b) })},
-		{"gre-over-6", func(b []byte) []byte { return over6(47)(join([]byte{0, 0, 8, 0}, b)) }},
-		{"erspan-1", ip(func(b []byte) []byte { return sb.gre(0, 0x88be, nil, ethernet(b)) })},
-		{"erspan-2", ip(func(b []byte) []byte {
+		{"gre-wccp", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
+		{"gre-reserved", withEthernet(func(b []byte) []byte { return sb.gre(0x0008, 0x0800, nil, b) })},
+		{"gre-over-6", func(b []byte) []byte { return overIPv6(47)(join([]byte{0, 0, 8, 0}, b)) }},
+		{"erspan-1", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x88be, nil, ethernet(b)) })},
+		{"erspan-2", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, ethernet(b))
 		})},
-		{"erspan-2-no-vlan", ip(func(b []byte) []byte {
+		{"erspan-2-no-vlan", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 0, 0, 9, 0, 0, 0, 0}, ethernet(b))
 		})},
-		{"erspan-3", ip(func(b []byte) []byte {
+		{"erspan-3", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x1000, 0x22eb, []byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0}, ethernet(b))
 		})},
-		{"erspan-3-sub", ip(func(b []byte) []byte {
+		{"erspan-3-sub", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x1000, 0x22eb,
 				append([]byte{0, 0, 0, 1, 0x20, 5, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1}, make([]byte, 8)...), ethernet(b))
 		})},
-		{"gtp-u", ip(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
-		{"gtp-u-sequence", ip(func(b []byte) []byte { return sb.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
+		{"gtp-u", withEthernet(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
+		{"gtp-u-sequence", withEthernet(func(b []byte) []byte { return sb.gtpU(0x32, []byte{0, 1, 0, 0}, b) })},
 		{
 			"gtp-u-extension",
-			ip(func(b []byte) []byte { return sb.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) }),
+			withEthernet(func(b []byte) []byte { return sb.gtpU(0x34, []byte{0, 0, 0, 0x85, 1, 0x10, 9, 0}, b) }),
 		},
-		{"4in4", ip(func(b []byte) []byte { return sb.outerIP(4, b) })},
-		{"4in6", over6(4)},
-		{"4in4in4", ip(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},
-		{"ah", ip(func(b []byte) []byte {
+		{"4in4", withEthernet(func(b []byte) []byte { return sb.outerIP(4, b) })},
+		{"4in6", overIPv6(4)},
+		{"4in4in4", withEthernet(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},
+		{"ah", withEthernet(func(b []byte) []byte {
 			return sb.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
 		})},
-		{"esp-null", ip(func(b []byte) []byte {
+		{"esp-null", withEthernet(func(b []byte) []byte {
 			return sb.outerIP(50,
 				append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
 		})},
 		{
 			"l2tp",
-			ip(func(b []byte) []byte { return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) }),
+			withEthernet(func(b []byte) []byte { return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) }),
 		},
-		{"fou", ip(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
-		{"etherip", ip(func(b []byte) []byte { return sb.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
-		{"ipcomp", ip(func(b []byte) []byte { return sb.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
-		{"mpls-udp", ip(func(b []byte) []byte { return sb.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
+		{"fou", withEthernet(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
+		{"etherip", withEthernet(func(b []byte) []byte { return sb.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
+		{"ipcomp", withEthernet(func(b []byte) []byte { return sb.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
+		{"mpls-udp", withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
 		{
 			"vxlan-in-gre",
-			ip(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b)))) }),
+			withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b)))) }),
 		},
 		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(sb.gtpU(0x30, nil, b)) }},
 	}...)
