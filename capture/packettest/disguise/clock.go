@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// timestampScripts returns sessions with TCP timestamps. The ts of a segment is an offset from the session's timestamp
-// clock.
+// timestampScripts returns evasion cases with TCP timestamps. Each seg is one TCP segment, whose ts is an offset from
+// the session's timestamp clock. Attack is the request that must be detected, and Harmless is an innocent request of
+// the same length.
 func timestampScripts() []script {
 	var list []script
 	add := func(name string, order ...seg) {

@@ -42,6 +42,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		if v6 {
 			off := uint16(f.from)
 			if more {
+				// Set the more-fragments flag. The header that follows is the IPv6 fragment header, protocol 44.
 				off |= 1
 			}
 			h := binary.BigEndian.AppendUint16([]byte{proto, 0}, off)
@@ -66,7 +67,8 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	}
 }
 
-// fragmentScript sends the attack's packet in the given fragments. The middle fragment holds the attack marker.
+// fragmentScript sends the attack's packet in the given fragments, with the arbitrary IP identification 99. The middle
+// fragment holds the attack marker.
 func fragmentScript(name string, list ...frag) script {
 	return requestScript(name, func(sb *sessionBuilder) {
 		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)

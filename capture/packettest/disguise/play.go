@@ -21,7 +21,7 @@ const (
 	toClient = packet.ToClient
 )
 
-// seg is one TCP segment. Offsets count from the first byte after the SYN.
+// seg is one TCP segment. Its offset counts from the first byte after the SYN, so the SYN itself is at -1.
 type seg struct {
 	offset int
 	data   string
@@ -116,6 +116,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	}
 	b := t.Segment(src.Addr(), dst.Addr(), []byte(s.data))
 	if s.badSum {
+		// The TCP checksum is at offset 16.
 		b[16] ^= 0x55
 	}
 	if src.Addr().Is6() {

@@ -102,6 +102,7 @@ func unusualHandshakeScripts() []script {
 	return []script{
 		handshakeScript("plain", func(sb *sessionBuilder) { sb.handshake() }),
 		handshakeScript("open-ecn", func(sb *sessionBuilder) {
+			// 0x80 is the CWR flag and 0x40 is ECE.
 			sb.send(toServer, seg{offset: -1, flags: syn | 0xc0, opts: synOptions[:]})
 			sb.send(toClient, seg{offset: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
 			sb.send(toServer, seg{})
@@ -210,7 +211,8 @@ func synDataScripts() []script {
 				offset: -1,
 				data:   Attack,
 				flags:  syn,
-				opts:   append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
+				// Option 34 is a Fast Open cookie.
+				opts: append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...),
 			})
 			sb.markReceived(len(Attack))
 			sb.synAck()
@@ -323,6 +325,7 @@ func portReuseScripts() []script {
 		},
 		script{"reuse-refused-first", func(sb *sessionBuilder) {
 			sb.syn()
+			// The offset gives the sequence number 0, as in the RST of a closed port.
 			sb.send(toClient, seg{offset: -int(sb.isn[1]) - 1, flags: rst | ack})
 			sb.reconnect(900_000)
 			sb.exchange(Attack)

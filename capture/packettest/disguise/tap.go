@@ -8,6 +8,8 @@ import (
 // skewedCaptureScripts returns captures in which the two directions are out of sync, and cases with false
 // acknowledgements.
 func skewedCaptureScripts() []script {
+	// In these scripts, seg{} is a bare ACK, and sb.next holds the next stream offset of the client (0) and the server
+	// (1).
 	return []script{
 		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
 			sb.syn()

@@ -15,6 +15,7 @@ func attackThirds() [3]seg {
 	return [3]seg{attackPart(0, 4), attackPart(4, 20), attackPart(20, len(Attack))}
 }
 
+// junk returns a segment of n copies of c at the given offset.
 func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat(c, n)} }
 
 // segmentationScripts returns cases that vary the order, size and flags of segments.
@@ -195,6 +196,8 @@ func overlapScripts() []script {
 			sb.send(toServer, attackPart(0, 4))
 		})
 	}
+	// retransmit sends two versions of the request at the same offset. If acked is set, the server acknowledges the
+	// first in between.
 	retransmit := func(name string, first, second string, acked bool) script {
 		return requestScript(name, func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: first})

@@ -7,6 +7,7 @@ import (
 	"fengsui/capture/packettest"
 )
 
+// outerIP wraps b in an IPv4 packet between the tunnel's endpoints, with the given IP protocol number.
 func (sb *sessionBuilder) outerIP(proto uint8, b []byte) []byte {
 	return packettest.IP4{Src: sb.outer[0].Addr(), Dst: sb.outer[1].Addr(), Proto: proto, ID: 5}.Packet(b)
 }
@@ -74,7 +75,8 @@ func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
 	return func(b []byte) []byte { return packettest.Ethernet(t, join(head, b)) }
 }
 
-// linkEncapsulations returns the encapsulations with headers between Ethernet and IP.
+// linkEncapsulations returns the encapsulations with headers between Ethernet and IP. The literals are the EtherType
+// and a minimal header of the protocol that each entry names.
 func linkEncapsulations() []encapsulation {
 	return []encapsulation{
 		{"vlan", withVLANTags(0x8100)},
@@ -115,7 +117,8 @@ func linkEncapsulations() []encapsulation {
 	}
 }
 
-// ipv4Encapsulations returns the link headers and tunnels that carry IPv4.
+// ipv4Encapsulations returns the link headers and tunnels that carry IPv4. The literals are the port or protocol number
+// and a minimal header of the tunnel that each entry names.
 func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
 	vxlanFrame := func(port uint16, head []byte) func([]byte) []byte {
