@@ -60,7 +60,7 @@ func write(out io.Writer, seed uint64, size int) error {
 	for second, generatedBytes := packettest.Start(),
 		0; generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
 		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
-			frames := gen.session(second.Add(time.Duration(gen.r.Int64N(int64(time.Second)))))
+			frames := gen.session(second.Add(time.Duration(gen.random.Int64N(int64(time.Second)))))
 			for _, f := range frames {
 				generatedBytes += len(f.Data)
 			}
