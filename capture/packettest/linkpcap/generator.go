@@ -81,6 +81,7 @@ func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name strin
 		query = append(append(query, byte(len(label))), label...)
 	}
 	query = append(query, 0, 0, 1, 0, 1) // A, IN
+	// The literals are DNS headers after the ID: a query with one question, and a response that adds one A record.
 	c.UDP(from, resolver, slices.Concat(id, []byte{1, 0, 0, 1, 0, 0, 0, 0, 0, 0}, query))
 	c.UDP(resolver, from,
 		slices.Concat(id, []byte{0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0}, query,
