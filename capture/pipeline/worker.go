@@ -99,12 +99,12 @@ func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direc
 
 // processFlowPacket runs steps 3 to 6 of the package comment.
 func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
-	f, dir, fresh := pi.table.Packet(p)
+	f, dir, isNew := pi.table.Packet(p)
 	if f == nil {
 		pi.inspectPacket(p, nil, flow.ToServer)
 		return
 	}
-	if fresh {
+	if isNew {
 		f.Layer = pi.newFlowState(f)
 		if f.Kind == packet.KindTCP {
 			f.TCP = pi.streams.New()
