@@ -51,6 +51,8 @@ func (pi *Pipeline) releaseFlowState(fs *flowState) {
 func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	s := f.TCP
 	for !fs.parsingStopped {
+		// Ready returns the bytes that the parser may see and has not consumed. Hole, below, is the size of the gap
+		// after them.
 		b := s.Ready(dir)
 		if len(b) > fs.examinedBytes[dir] {
 			if fs.parser == nil {
@@ -222,6 +224,7 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 			Dir: dir, Data: b[:min(len(b), proto.DetectBytesMax)],
 			ServerPort: f.Server.Port(), ClientPort: f.Client.Port(),
 		}
+		// reversed means that the bytes match the opposite direction, and pending that more bytes may still match.
 		found, reversed, pending := proto.Detect(pi.protocols, &pi.probe)
 		if found != nil {
 			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows that
@@ -282,6 +285,7 @@ func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 
 // liftDepth removes the stream depth limit for protocols that carry entire files, as Suricata does.
 func liftDepth(f *flow.Flow, protocol *proto.Protocol) {
+	// Whole marks a protocol that carries files of any size.
 	if protocol.Whole && f.TCP != nil {
 		f.TCP.LiftDepth()
 	}

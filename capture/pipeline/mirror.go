@@ -112,6 +112,7 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 			*sender == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
 			*sender = checksumValid
 		}
+		// Dubious marks a packet that the receiving host may drop.
 		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums
 		return true
 	}
@@ -140,6 +141,8 @@ func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
 // inferDirection returns the direction of a segment of a session that is not established yet. For a session picked up
 // midstream, it swaps client and server if the ports suggest that the first packet came from the server.
 func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
+	// Count a client's first packet if it is a SYN that arrives after the server's SYN/ACK, unless the session replaced
+	// an earlier one (Opening).
 	if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN && dir == flow.ToServer && f.Count[dir].Packets == 1 &&
 		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
 		pi.stats.Mirror.SynAckFirst++

@@ -61,6 +61,7 @@ type Pipeline struct {
 	stats         Stats
 	published     atomic.Pointer[Stats]
 
+	// pkts holds the current packet and those nested in it, by depth.
 	pkts            [packet.TunnelDepthMax + 3]packet.Packet
 	pseudo          [2]packet.Packet // by direction, see makePseudo
 	ctx             proto.Context
@@ -135,6 +136,7 @@ func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	p := &pi.pkts[0]
 	p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
 	p.Number = pi.packetNumber
+	// Sound means that the source reports the transport checksum as valid.
 	p.Sound = f.Sound
 	pi.processPacket(p, 0)
 	pi.share.EnforceLimit()

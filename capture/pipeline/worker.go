@@ -26,7 +26,8 @@ type flowState struct {
 	secondDir   flow.Direction
 	wantsTLS    bool // TLS was announced
 	streamBytes int  // stream bytes charged to the budget
-	senders     [2]checksumState
+	// senders records, for each endpoint, whether it sends valid checksums.
+	senders [2]checksumState
 }
 
 // processPacket runs a decoded packet through all stages, and then any packet that it carries.
@@ -97,7 +98,8 @@ func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	}
 }
 
-// processFlowPacket runs steps 3 to 6 of the package comment.
+// processFlowPacket finds the packet's flow, feeds its parser, runs the inspectors and emits finished transactions.
+// These are steps 3 to 6 of the package comment.
 func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	f, dir, isNew := pi.table.Packet(p)
 	if f == nil {
@@ -209,6 +211,8 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 			fs.flush[dir] = false
 		}
 	}
+	// NoPayload means that the payload is no longer inspected, as after encryption has begun, so stop keeping its
+	// bytes.
 	if f.NoPayload && f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.StopRaw(f.TCP, dir)
 	}
@@ -301,6 +305,7 @@ func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
 func (pi *Pipeline) finishTx(f *flow.Flow, tx proto.Transaction) {
 	pi.stats.Transactions[f.App&63]++
 	defer releaseTx(tx)
+	// TakeLog reports whether the transaction has yet to be logged.
 	if pi.sink == nil || !tx.Base().TakeLog() {
 		return
 	}
