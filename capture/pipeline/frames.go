@@ -36,7 +36,7 @@ func (pi *Pipeline) inspectFrames(p *packet.Packet, f *flow.Flow, fs *flowState,
 	if fs.ended[dir] {
 		fs.frames.End(dir)
 	}
-	pi.stats.TxLost += fs.frames.Show(dir, func(frame *proto.Frame) {
+	pi.stats.TxLost += fs.frames.Deliver(dir, func(frame *proto.Frame) {
 		for _, in := range pi.inspectors {
 			in.Transaction(p, f, dir, frame)
 		}
@@ -55,8 +55,8 @@ func (fs *flowState) endFrames() {
 func (fs *flowState) dropFrames() {
 	if fs.frames != nil {
 		fs.endFrames()
-		fs.frames.Show(flow.ToServer, func(*proto.Frame) {})
-		fs.frames.Show(flow.ToClient, func(*proto.Frame) {})
+		fs.frames.Deliver(flow.ToServer, func(*proto.Frame) {})
+		fs.frames.Deliver(flow.ToClient, func(*proto.Frame) {})
 		fs.frames = nil
 	}
 }

@@ -228,15 +228,15 @@ func (fr *Framer) End(dir flow.Direction) {
 	}
 }
 
-// Waiting reports whether a direction has frames that Show has not yet delivered as complete.
+// Waiting reports whether a direction has frames that Deliver has not yet delivered as complete.
 func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.pending[dir]) > 0 }
 
-// Show calls visit for each frame of a direction that has grown or is complete, and discards the complete ones. It
+// Deliver calls visit for each frame of a direction that has grown or is complete, and discards the complete ones. It
 // returns the number of frames dropped since the last call because there were too many.
-func (fr *Framer) Show(dir flow.Direction, visit func(*Frame)) (lost uint64) {
+func (fr *Framer) Deliver(dir flow.Direction, deliver func(*Frame)) (lost uint64) {
 	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
 		if (f.TakeChange(dir) || f.done) && len(f.Data) > 0 {
-			visit(f)
+			deliver(f)
 		}
 		if f.done {
 			fr.account.Give(budget.Messages, frameCost+len(f.Data))

@@ -49,10 +49,10 @@ func cutFrames(t *testing.T, name string, stream []byte, piece int) (frames []st
 		seen = min(seen+piece, len(stream))
 		n, _ := r.Stream(p, &Context{}, flow.ToServer, uint64(done), stream[done:seen])
 		done += n
-		lost += r.Show(flow.ToServer, keep)
+		lost += r.Deliver(flow.ToServer, keep)
 	}
 	r.End(flow.ToServer)
-	r.Show(flow.ToServer, keep)
+	r.Deliver(flow.ToServer, keep)
 	if r.Waiting(flow.ToServer) || account.Held() != 0 {
 		t.Errorf("after the end frames wait, or %d bytes are booked", account.Held())
 	}
