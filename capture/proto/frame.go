@@ -129,6 +129,7 @@ func (fr *Framer) fill(f *Frame, n int) {
 	if to := min(f.end, reached, from+int64(frameBytesMax-len(f.Data))); from < to {
 		f.Data = append(f.Data, fr.input[from-fr.streamOffset:to-fr.streamOffset]...)
 		f.next = to
+		// Charge the bytes to the flow's memory account, and mark the frame as changed.
 		fr.account.Take(budget.Messages, int(to-from))
 		f.Touch(fr.dir)
 	}
@@ -228,10 +229,10 @@ func (fr *Framer) End(dir flow.Direction) {
 	}
 }
 
-// Waiting reports whether a direction has frames that Deliver has not yet delivered as complete.
+// Waiting reports whether a direction has frames that Deliver has not yet passed on as complete.
 func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.pending[dir]) > 0 }
 
-// Deliver calls visit for each frame of a direction that has grown or is complete, and discards the complete ones. It
+// Deliver calls deliver for each frame of a direction that has grown or is complete, and discards the complete ones. It
 // returns the number of frames dropped since the last call because there were too many.
 func (fr *Framer) Deliver(dir flow.Direction, deliver func(*Frame)) (lost uint64) {
 	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
