@@ -155,8 +155,8 @@ func Head(b []byte) (e Element, size int, err error) {
 		e.Indefinite = true
 		return e, -1, nil
 	}
-	n, digits := 0, int(first&0x7f)
-	for range digits {
+	n, lengthOctets := 0, int(first&0x7f)
+	for range lengthOctets {
 		if e.Header >= len(b) {
 			return Element{}, 0, ErrShort
 		}
