@@ -123,6 +123,7 @@ func Head(b []byte) (e Element, size int, err error) {
 	e.ID = b[0]
 	e.Tag = uint32(b[0] & tagBits)
 	e.Header = 1
+	// A larger tag number follows in groups of seven bits; the top bit marks that another group follows.
 	if e.Tag == tagBits {
 		e.Tag = 0
 		for {
@@ -155,6 +156,7 @@ func Head(b []byte) (e Element, size int, err error) {
 		e.Indefinite = true
 		return e, -1, nil
 	}
+	// In the long form, the low seven bits give the number of length octets.
 	n, lengthOctets := 0, int(first&0x7f)
 	for range lengthOctets {
 		if e.Header >= len(b) {
