@@ -123,16 +123,16 @@ func (r *reader) read(operation *string) {
 }
 
 // precedesTables reports whether the keyword w, at the current position, is followed by table names.
-func (r *reader) precedesTables(w, operation string) bool {
-	before := r.peek(-1).upper
-	switch w {
+func (r *reader) precedesTables(keyword, operation string) bool {
+	previous := r.peek(-1).upper
+	switch keyword {
 	case "FROM":
-		return before != "DISTINCT" && operation != "SHOW" && operation != "REVOKE" && operation != "COPY"
+		return previous != "DISTINCT" && operation != "SHOW" && operation != "REVOKE" && operation != "COPY"
 	case "INTO":
-		return before != "SELECT" || r.peek(1).kind != word || r.peek(1).body[0] != '@'
+		return previous != "SELECT" || r.peek(1).kind != word || r.peek(1).body[0] != '@'
 	case "UPDATE":
-		return before != "FOR" && before != "KEY" && before != "ON" && before != "DO" && before != "BEFORE" &&
-			before != "AFTER" && before != "OR" && operation != "GRANT"
+		return previous != "FOR" && previous != "KEY" && previous != "ON" && previous != "DO" && previous != "BEFORE" &&
+			previous != "AFTER" && previous != "OR" && operation != "GRANT"
 	case "JOIN", "TABLE", "VIEW", "STRAIGHT_JOIN":
 		return operation != "SHOW"
 	case "TRUNCATE", "DESCRIBE", "DESC", "COPY", "MERGE":
@@ -207,26 +207,26 @@ func Mask(sql []byte) []byte {
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	copied, secret := 0, 0 // secret: a string within this many tokens is a password
+	copied, secretWithin := 0, 0 // secret: a string within this many tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
 			break
 		}
 		switch {
-		case (t.kind == stringLiteral || t.kind == quoted) && secret > 0:
+		case (t.kind == stringLiteral || t.kind == quoted) && secretWithin > 0:
 			out = append(append(out, sql[copied:t.at]...), "'***'"...)
 			copied = t.end
-			secret = 0
+			secretWithin = 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
-			secret = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
+			secretWithin = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
 			if t.upper == "PASSWORD" && nextIsFor(lex) {
-				secret = 0
+				secretWithin = 0
 			}
 		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.at]):
-			secret = 2
+			secretWithin = 2
 		default:
-			secret--
+			secretWithin--
 		}
 	}
 	return append(out, sql[copied:]...)
