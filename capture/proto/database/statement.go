@@ -122,7 +122,8 @@ func (r *reader) read(operation *string) {
 	}
 }
 
-// precedesTables reports whether the keyword w, at the current position, is followed by table names.
+// precedesTables reports whether the keyword at the current position is followed by table names. It excludes other uses
+// of the same words, such as IS DISTINCT FROM, FOR UPDATE and ON DUPLICATE KEY UPDATE.
 func (r *reader) precedesTables(keyword, operation string) bool {
 	previous := r.peek(-1).upper
 	switch keyword {
@@ -170,6 +171,7 @@ func (r *reader) readTableList(keyword string) {
 // allowFunction, a function call.
 func (r *reader) readTableName(allowFunction bool) bool {
 	var full []byte
+	// A qualified name has at most five parts.
 	for range 5 {
 		t := r.peek(1)
 		if t.kind != word && t.kind != quoted || t.kind == word && len(full) == 0 && aliasStop[t.upper] {
@@ -191,6 +193,7 @@ func (r *reader) readTableName(allowFunction bool) bool {
 	if n := r.peek(1); allowFunction && n.kind == punctuation && n.body[0] == '(' {
 		return false // a function that returns rows
 	}
+	// Skip variables, common table expressions and duplicates.
 	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.cteNames[name] &&
 		!slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
 		r.objects = append(r.objects, name)
@@ -207,7 +210,7 @@ func Mask(sql []byte) []byte {
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	copied, secretWithin := 0, 0 // secret: a string within this many tokens is a password
+	copied, secretWithin := 0, 0 // a string within secretWithin tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
