@@ -36,7 +36,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			need := headerBytes
 			if len(buffered) >= headerBytes {
 				h, _ := readHeader(buffered)
-				need = h.fragment
+				need = h.fragmentLen
 			}
 			n := min(need-len(buffered), len(b))
 			buffered = append(buffered, b[:n]...)
@@ -52,7 +52,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 					a.drop(dir)
 					return false
 				}
-				if h.fragment > headerBytes {
+				if h.fragmentLen > headerBytes {
 					continue
 				}
 			}
@@ -93,17 +93,17 @@ func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bo
 	if !ok {
 		return 0, false
 	}
-	if len(b) < h.fragment {
+	if len(b) < h.fragmentLen {
 		return 0, true
 	}
-	a.PDU(dir, b[:h.fragment], visit)
-	return h.fragment, true
+	a.PDU(dir, b[:h.fragmentLen], visit)
+	return h.fragmentLen, true
 }
 
 // PDU parses one complete PDU.
 func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	h, ok := readHeader(b)
-	if !ok || len(b) < h.fragment {
+	if !ok || len(b) < h.fragmentLen {
 		a.Malformed++
 		return
 	}
@@ -111,17 +111,17 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	case Request:
 		ok = len(b) >= requestBytes
 		if ok {
-			a.request(dir, &h, b, visit)
+			a.parseRequest(dir, &h, b, visit)
 		}
 	case Response, Fault:
 		ok = len(b) >= requestBytes
 		if ok {
-			a.response(dir, &h, b, visit)
+			a.parseResponse(dir, &h, b, visit)
 		}
 	case Bind, AlterContext:
-		ok = a.bind(dir, &h, b, visit)
+		ok = a.parseBind(dir, &h, b, visit)
 	case BindAck, AlterContextResp:
-		ok = a.bindAck(dir, &h, b, visit)
+		ok = a.parseBindAck(dir, &h, b, visit)
 	case BindNak:
 		call, isNew := a.callForResponse(&h, dir)
 		if len(b) >= headerBytes+2 {
@@ -137,7 +137,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 
 // beginCall adds a new open call, dropping the oldest at the limit.
 func (a *Association) beginCall(h *header) *Call {
-	call := &Call{ID: h.call, Version: versionMajor}
+	call := &Call{ID: h.callID, Version: versionMajor}
 	if len(a.calls) >= callsMax {
 		a.forget(a.calls[0])
 	}
@@ -167,7 +167,7 @@ func (a *Association) forget(call *Call) {
 
 // callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
 func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
-	call = a.find(h.call)
+	call = a.find(h.callID)
 	if call != nil && call.Sides[dir].Done {
 		a.forget(call)
 		call = nil
@@ -187,8 +187,8 @@ func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bo
 	visit(call, dir, isNew)
 }
 
-func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Visitor) {
-	call := a.find(h.call)
+func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visit Visitor) {
+	call := a.find(h.callID)
 	isNew := false
 	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
 	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
@@ -198,7 +198,7 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	bodyOffset := requestBytes
 	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
 		bodyOffset += 16
-		call.Object = readUUID(b[requestBytes:], h.little)
+		call.Object = readUUID(b[requestBytes:], h.littleEndian)
 		call.HasObject = true
 	}
 	if isNew {
@@ -218,7 +218,7 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	a.notify(call, dir, h, isNew, visit)
 }
 
-func (a *Association) response(dir flow.Direction, h *header, b []byte, visit Visitor) {
+func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, visit Visitor) {
 	call, isNew := a.callForResponse(h, dir)
 	s := &call.Sides[dir]
 	bodyOffset := requestBytes
@@ -232,8 +232,8 @@ func (a *Association) response(dir flow.Direction, h *header, b []byte, visit Vi
 	a.notify(call, dir, h, isNew, visit)
 }
 
-// bind reads the presentation contexts a client offers (C706 12.6.4.3).
-func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
+// parseBind reads the presentation contexts a client offers (C706 12.6.4.3).
+func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	if len(b) < 28 {
 		return false
 	}
@@ -247,10 +247,10 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 			break
 		}
 		iface := Interface{
-			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.little),
+			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.littleEndian),
 			Major: h.order.Uint16(b[at+20:]), Minor: h.order.Uint16(b[at+22:]), Result: Pending,
 		}
-		if !h.little { // the version is one 32-bit number, with the major version in its low half
+		if !h.littleEndian { // the version is one 32-bit number, with the major version in its low half
 			iface.Major, iface.Minor = iface.Minor, iface.Major
 		}
 		transfers := int(b[at+2])
@@ -277,8 +277,8 @@ func (a *Association) storeContext(i Interface) {
 	}
 }
 
-// bindAck reads the results (C706 12.6.4.4).
-func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
+// parseBindAck reads the results (C706 12.6.4.4).
+func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	call, isNew := a.callForResponse(h, dir)
 	defer func() { a.notify(call, dir, h, isNew, visit) }()
 	if len(b) < 26 {

@@ -77,7 +77,7 @@ func (c *Call) storedStubBytes() int { return len(c.Sides[0].Stub) + len(c.Sides
 func (s *Side) recordHeader(h *header) {
 	s.Seen = true
 	s.Kind = h.kind
-	s.Little = h.little
+	s.Little = h.littleEndian
 	s.First = s.First || h.flags&flagFirst != 0
 	s.Done = s.Done || h.flags&flagLast != 0
 	s.Fragments++

@@ -130,12 +130,12 @@ func readUUID(b []byte, little bool) (u UUID) {
 
 // header is the common header of connection-oriented PDUs.
 type header struct {
-	kind, flags uint8
-	little      bool
-	order       binary.ByteOrder
-	fragment    int // length of the fragment, header included
-	auth        int // length of the authentication token
-	call        uint32
+	kind, flags  uint8
+	littleEndian bool
+	order        binary.ByteOrder
+	fragmentLen  int // length of the fragment, header included
+	authLen      int // length of the authentication token
+	callID       uint32
 }
 
 // byteOrder returns the byte order of a data representation (C706 14.1), and whether it is little-endian.
@@ -154,20 +154,20 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	h.kind = b[2]
 	h.flags = b[3]
-	h.order, h.little = byteOrder(b[4])
-	h.fragment = int(h.order.Uint16(b[8:]))
-	h.auth = int(h.order.Uint16(b[10:]))
-	h.call = h.order.Uint32(b[12:])
-	return h, h.fragment >= fragBytesMin
+	h.order, h.littleEndian = byteOrder(b[4])
+	h.fragmentLen = int(h.order.Uint16(b[8:]))
+	h.authLen = int(h.order.Uint16(b[10:]))
+	h.callID = h.order.Uint32(b[12:])
+	return h, h.fragmentLen >= fragBytesMin
 }
 
 // splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
 // level.
 func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, kind, level uint8) {
-	if h.auth == 0 || h.auth+trailerBytes > len(pdu)-bodyOffset {
+	if h.authLen == 0 || h.authLen+trailerBytes > len(pdu)-bodyOffset {
 		return pdu[bodyOffset:], 0, 0
 	}
-	at := len(pdu) - h.auth - trailerBytes
+	at := len(pdu) - h.authLen - trailerBytes
 	pad := min(int(pdu[at+2]), at-bodyOffset)
 	return pdu[bodyOffset : at-pad], pdu[at], pdu[at+1]
 }

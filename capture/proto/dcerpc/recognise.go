@@ -25,7 +25,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.Maybe
 	}
 	h, ok := readHeader(b)
-	if !ok || b[6] != 0 || b[7] != 0 || h.auth+trailerBytes > h.fragment && h.auth > 0 {
+	if !ok || b[6] != 0 || b[7] != 0 || h.authLen+trailerBytes > h.fragmentLen && h.authLen > 0 {
 		return proto.No
 	}
 	switch h.kind {
