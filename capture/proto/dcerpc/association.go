@@ -181,6 +181,7 @@ func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call
 // notify records a fragment's header in its side of the call, and calls the visitor.
 func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
 	call.Sides[dir].recordHeader(h)
+	// The call is over once both sides are done, or the server's is.
 	if call.Sides[0].Done && call.Sides[1].Done || dir == flow.ToClient && call.Sides[dir].Done {
 		a.forget(call)
 	}
@@ -222,6 +223,7 @@ func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, vis
 	call, isNew := a.callForResponse(h, dir)
 	s := &call.Sides[dir]
 	bodyOffset := requestBytes
+	// A fault has its status at byte 24, and its body at byte 32.
 	if h.kind == Fault && len(b) >= 32 {
 		call.Status = h.order.Uint32(b[24:])
 		bodyOffset = 32
@@ -232,7 +234,7 @@ func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, vis
 	a.notify(call, dir, h, isNew, visit)
 }
 
-// parseBind reads the presentation contexts a client offers (C706 12.6.4.3).
+// parseBind reads the presentation contexts that a client offers (C706 12.6.4.3).
 func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	if len(b) < 28 {
 		return false
@@ -277,7 +279,7 @@ func (a *Association) storeContext(i Interface) {
 	}
 }
 
-// parseBindAck reads the results (C706 12.6.4.4).
+// parseBindAck reads the server's result for each offered context (C706 12.6.4.4).
 func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	call, isNew := a.callForResponse(h, dir)
 	defer func() { a.notify(call, dir, h, isNew, visit) }()
