@@ -10,39 +10,39 @@ import (
 
 // Options this package names (RFC 2132).
 const (
-	OptSubnetMask   = 1
-	OptRouters      = 3
-	OptDNS          = 6
-	OptHostname     = 12
-	OptDomain       = 15
-	OptRequestedIP  = 50
-	OptLeaseTime    = 51
-	OptOverload     = 52
-	OptMessageType  = 53
-	OptServerID     = 54
-	OptParams       = 55
-	OptMessage      = 56
-	OptRenewal      = 58
-	OptRebinding    = 59
-	OptVendorClass  = 60
-	OptClientID     = 61
-	OptBootFile     = 67
-	optPad          = 0
-	optEnd          = 255
-	fixedBytes      = 240 // including the magic cookie
-	cookie          = 0x63825363
-	optionsMax      = 128
-	optionBytesMax  = 4 << 10
-	hardwareMax     = 16
-	overloadFile    = 1
-	overloadName    = 2
-	nameAt, fileAt  = 44, 108
-	fileEnd         = 236
-	addressBytes    = 4
-	opRequest       = 1
-	opReply         = 2
-	cookieAt        = 236
-	hardwareAddress = 28
+	OptSubnetMask     = 1
+	OptRouters        = 3
+	OptDNS            = 6
+	OptHostname       = 12
+	OptDomain         = 15
+	OptRequestedIP    = 50
+	OptLeaseTime      = 51
+	OptOverload       = 52
+	OptMessageType    = 53
+	OptServerID       = 54
+	OptParams         = 55
+	OptMessage        = 56
+	OptRenewal        = 58
+	OptRebinding      = 59
+	OptVendorClass    = 60
+	OptClientID       = 61
+	OptBootFile       = 67
+	optPad            = 0
+	optEnd            = 255
+	fixedBytes        = 240 // including the magic cookie
+	cookie            = 0x63825363
+	optionsMax        = 128
+	optionBytesMax    = 4 << 10
+	hardwareMax       = 16
+	overloadFile      = 1
+	overloadName      = 2
+	nameAt, fileAt    = 44, 108
+	fileEnd           = 236
+	addressBytes      = 4
+	opRequest         = 1
+	opReply           = 2
+	cookieAt          = 236
+	hardwareAddressAt = 28
 )
 
 // Progress of a message.
@@ -127,7 +127,7 @@ func (t *Transaction) parse(b []byte) bool {
 	t.XID = binary.BigEndian.Uint32(b[4:])
 	t.ClientIP, t.AssignedIP, t.NextServer, t.RelayIP = address(b[12:]), address(b[16:]), address(b[20:]),
 		address(b[24:])
-	t.Hardware = append([]byte(nil), b[hardwareAddress:hardwareAddress+int(b[2])]...)
+	t.Hardware = append([]byte(nil), b[hardwareAddressAt:hardwareAddressAt+int(b[2])]...)
 	t.parseOptions(b[fixedBytes:])
 	if o := t.Option(OptOverload); len(o) == 1 {
 		if o[0]&overloadFile != 0 {
