@@ -129,6 +129,7 @@ func (t *Transaction) parse(b []byte) bool {
 		address(b[24:])
 	t.Hardware = append([]byte(nil), b[hardwareAddressAt:hardwareAddressAt+int(b[2])]...)
 	t.parseOptions(b[fixedBytes:])
+	// The overload option says that the file and server name fields hold further options.
 	if o := t.Option(OptOverload); len(o) == 1 {
 		if o[0]&overloadFile != 0 {
 			t.parseOptions(b[fileAt:fileEnd])
@@ -191,6 +192,7 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
+	// Each message is a transaction of its own, with data only in direction dir.
 	t.OneSide = true
 	t.Only = dir
 	if !t.parse(b) {
