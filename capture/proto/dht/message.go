@@ -41,6 +41,7 @@ func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 		return nil, b, false
 	}
 	switch c := b[0]; {
+	// Bencoding has integers (i…e), strings (length:…), lists (l…e) and dictionaries (d…e).
 	case c == 'i':
 		end := bytes.IndexByte(b[:min(len(b), 24)], 'e')
 		if end < 2 {
