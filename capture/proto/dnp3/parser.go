@@ -151,7 +151,7 @@ func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly stri
 }
 
 // parseFragment parses a complete application fragment.
-func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to uint16) {
+func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, destination uint16) {
 	state := &p.dirs[dir]
 	f := Fragment{Seen: true, Cut: state.truncated}
 	if len(state.fragment) < 2 {
@@ -175,11 +175,11 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to ui
 	f.Objects, end = parseObjects(body, carriesData(f.Function))
 	t := p.assignFragment(c, dir, &f)
 	if dir == flow.ToServer {
-		t.Master = from
-		t.Outstation = to
+		t.Master = source
+		t.Outstation = destination
 	} else {
-		t.Master = to
-		t.Outstation = from
+		t.Master = destination
+		t.Outstation = source
 	}
 	switch {
 	case short, end == objectsShort && !f.Cut:
