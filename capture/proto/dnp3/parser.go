@@ -98,6 +98,7 @@ func findFrameStart(b []byte) int {
 			return len(b)
 		}
 		i += n
+		// Accept a header with a valid checksum, or one that is incomplete but valid so far.
 		if rest := b[i:]; len(rest) < linkHead && frameSize(rest) == 0 || hasValidHeaderCRC(rest) {
 			return i
 		}
@@ -135,6 +136,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	state.fragment = append(state.fragment, data[1:1+min(free, len(data)-1)]...)
 	if transportHeader&transportFinal != 0 {
 		state.open = false
+		// The link header has the source address at byte 6, and the destination at byte 4.
 		p.parseFragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
 		c.Flush[dir] = true
 	}
@@ -153,6 +155,7 @@ func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly stri
 // parseFragment parses a complete application fragment.
 func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, destination uint16) {
 	state := &p.dirs[dir]
+	// Cut means that the fragment exceeded fragmentMax and was truncated.
 	f := Fragment{Seen: true, Cut: state.truncated}
 	if len(state.fragment) < 2 {
 		c.Malformed++
