@@ -164,8 +164,8 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 // name reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
 // and whether it could be read.
 func (p *parser) name(off int) ([]byte, int, bool) {
-	at := len(p.arena)
-	next := -1
+	start := len(p.arena)
+	end := -1
 	jumps := 0
 	for {
 		if off >= len(p.msg) {
@@ -174,25 +174,25 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 		c := int(p.msg[off])
 		switch {
 		case c == 0:
-			if next < 0 {
-				next = off + 1
+			if end < 0 {
+				end = off + 1
 			}
-			if len(p.arena)-at > nameTextMax {
+			if len(p.arena)-start > nameTextMax {
 				p.malformations |= malformedName
 			}
-			return p.arena[at:len(p.arena):len(p.arena)], next, true
+			return p.arena[start:len(p.arena):len(p.arena)], end, true
 		case c&0xc0 == 0xc0:
 			if off+1 >= len(p.msg) {
 				return nil, 0, false
 			}
-			if next < 0 {
-				next = off + 2
+			if end < 0 {
+				end = off + 2
 			}
 			jumps++
 			if jumps > jumpsMax {
 				p.pointerLoop = true
-				p.tooManyLabels = p.tooManyLabels || len(p.arena) > at
-				return p.arena[at:len(p.arena):len(p.arena)], next, true
+				p.tooManyLabels = p.tooManyLabels || len(p.arena) > start
+				return p.arena[start:len(p.arena):len(p.arena)], end, true
 			}
 			off = c&0x3f<<8 | int(p.msg[off+1])
 			if off < headerBytes {
@@ -204,14 +204,14 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 			if off+1+c > len(p.msg) {
 				return nil, 0, false
 			}
-			if len(p.arena)-at+c+1 > nameBytesMax {
+			if len(p.arena)-start+c+1 > nameBytesMax {
 				p.nameTooLong = true
-				if next < 0 {
-					next = p.skipName(off)
+				if end < 0 {
+					end = p.skipName(off)
 				}
-				return p.arena[at:len(p.arena):len(p.arena)], next, next > 0
+				return p.arena[start:len(p.arena):len(p.arena)], end, end > 0
 			}
-			if len(p.arena) > at {
+			if len(p.arena) > start {
 				p.arena = append(p.arena, '.')
 			}
 			p.arena = append(p.arena, p.msg[off+1:off+1+c]...)
@@ -239,9 +239,9 @@ func (p *parser) skipName(off int) int {
 
 // recordText returns the text form of the record data at off.
 func (p *parser) recordText(r *Record, off int) []byte {
-	at := len(p.arena)
-	result := func() []byte { return p.arena[at:len(p.arena):len(p.arena)] }
-	num := func(n uint64) { p.arena = strconv.AppendUint(p.arena, n, 10) }
+	start := len(p.arena)
+	result := func() []byte { return p.arena[start:len(p.arena):len(p.arena)] }
+	appendNumber := func(n uint64) { p.arena = strconv.AppendUint(p.arena, n, 10) }
 	switch {
 	case r.Type == TypeA && len(r.Raw) == 4:
 		p.arena = netip.AddrFrom4([4]byte(r.Raw)).AppendTo(p.arena)
@@ -258,11 +258,11 @@ func (p *parser) recordText(r *Record, off int) []byte {
 			return n
 		}
 	case r.Type == TypeSRV && len(r.Raw) > 6:
-		num(uint64(binary.BigEndian.Uint16(r.Raw)))
+		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw)))
 		p.arena = append(p.arena, ' ')
-		num(uint64(binary.BigEndian.Uint16(r.Raw[2:])))
+		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw[2:])))
 		p.arena = append(p.arena, ' ')
-		num(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
+		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
 		p.arena = append(p.arena, ' ')
 		if _, _, ok := p.name(off + 6); ok {
 			return result()
@@ -272,14 +272,14 @@ func (p *parser) recordText(r *Record, off int) []byte {
 			return text
 		}
 	case r.Type == TypeTXT:
-		for b := r.Raw; len(b) > 0 && len(p.arena)-at < textBytesMax; {
+		for b := r.Raw; len(b) > 0 && len(p.arena)-start < textBytesMax; {
 			n := min(int(b[0]), len(b)-1)
 			p.arena = append(p.arena, b[1:1+n]...)
 			b = b[1+n:]
 		}
 		return result()
 	}
-	p.arena = p.arena[:at]
+	p.arena = p.arena[:start]
 	return r.Raw
 }
 
