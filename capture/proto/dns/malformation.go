@@ -143,6 +143,7 @@ func (p *parser) malformationsOf(m *Message) malformations {
 	if p.nameTooLong {
 		p.malformations |= malformedName
 	}
+	// A readable TKEY query that carries records, other than a lone OPT record, must have a TKEY record among them.
 	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY &&
 		len(m.Answers)+len(m.Additionals) > 0 &&
 		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !hasOnlyOPT(m) {

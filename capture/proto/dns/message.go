@@ -97,6 +97,7 @@ func (p *parser) anomalies(m *Message) []string {
 	if p.sectionAnomaly != "" {
 		list = append(list, p.sectionAnomaly)
 	}
+	// This is the reserved Z bit.
 	if m.Flags&0x0040 != 0 {
 		list = append(list, "z_flag_set")
 	}
@@ -162,7 +163,8 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 }
 
 // name reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
-// and whether it could be read.
+// and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one of them
+// set is invalid.
 func (p *parser) name(off int) ([]byte, int, bool) {
 	start := len(p.arena)
 	end := -1

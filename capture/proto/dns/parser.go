@@ -13,6 +13,7 @@ func RecogniseDNS(p *proto.Probe) proto.Match {
 	case p.Port(5353), p.Port(5355), p.Port(137): // multicast DNS, LLMNR and NetBIOS names resemble DNS
 		return proto.No
 	case p.Datagram:
+		// Check strictly on ports other than 53.
 		if isPlausible(p.Data, !p.Port(53)) {
 			return proto.Yes
 		}
@@ -113,6 +114,7 @@ func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	c.Frames.Mark("pdu", b, 0, len(b))
 	t := &Transaction{TCP: !p.datagram, MDNS: p.mdns}
+	// Each message is a transaction of its own, with data only in direction dir.
 	t.OneSide = true
 	t.Only = dir
 	t.Raw = append([]byte(nil), b...)
