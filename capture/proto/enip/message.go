@@ -207,6 +207,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		return false
 	}
 	if !m.Answer && (m.Service == serviceGetList || m.Service == serviceSetList) {
+		// Read the attribute list from a copy of the reader, so that r keeps its position.
 		list := r
 		count := list.LE16()
 		if m.Service == serviceSetList {
@@ -222,6 +223,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 	switch {
 	case m.Service == serviceMultiple:
 		return p.parseMultipleService(r.Rest(), depth)
+	// An Unconnected Send request to the connection manager wraps another message.
 	case m.Service == serviceUnconnected && !m.Answer && len(m.Classes) > 0 && m.Classes[0] == classConnections:
 		r.Skip(2)
 		inner := r.Bytes(int(r.LE16()))

@@ -246,6 +246,8 @@ func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, pdu *PDU)
 	t.Touch(dir)
 }
 
+// parseMessage adds a message to the waiting transaction with the same command and sender context from the other side,
+// or else begins a new transaction.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	m := &PDU{}
 	if !m.parse(b) {
