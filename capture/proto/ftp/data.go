@@ -46,7 +46,8 @@ var (
 // Protocol implements proto.Transaction.
 func (t *DataTransaction) Protocol() string { return "ftp-data" }
 
-// Progress implements proto.Transaction: Commanded from the first byte on, Done at the end, on both sides.
+// Progress implements proto.Transaction. On both sides it is Commanded (the transfer has begun) from the first byte on,
+// and Done at the end.
 func (t *DataTransaction) Progress(flow.Direction) int { return t.progress }
 
 // Complete implements proto.Transaction.

@@ -46,6 +46,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
+		// Skip the remainder of an overlong line, whose start was already parsed.
 		if l.Rest {
 			continue
 		}
