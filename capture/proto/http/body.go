@@ -15,7 +15,7 @@ import (
 type body struct {
 	tx          *Transaction
 	dir         flow.Direction
-	dst         *Body
+	stored      *Body
 	shared      *workerState
 	c           *proto.Context // context of the current call
 	decoders    [codingsMax]*coding.Decoder
@@ -38,7 +38,7 @@ type workerState struct {
 // start prepares for the body of a message whose headers are read.
 func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 	m := t.Side(dir)
-	*bo = body{tx: t, dir: dir, dst: &m.Body, shared: shared}
+	*bo = body{tx: t, dir: dir, stored: &m.Body, shared: shared}
 	for rest := m.Get("content-encoding"); len(rest) > 0; {
 		var word []byte
 		word, rest, _ = bytes.Cut(rest, []byte{','})
@@ -70,7 +70,7 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 
 // write consumes body bytes whose transfer coding has been removed.
 func (bo *body) write(c *proto.Context, b []byte) {
-	bo.dst.Wire += uint64(len(b))
+	bo.stored.Wire += uint64(len(b))
 	bo.c = c
 	switch {
 	case bo.lost: // an encoded body cannot be decoded after a gap
@@ -119,7 +119,7 @@ func (bo *body) handleOutcome(o coding.Outcome) bool {
 		return true
 	case coding.Bomb:
 		bo.tx.Anomaly("compression_bomb")
-		bo.dst.Truncated = true
+		bo.stored.Truncated = true
 		if bo.file != nil {
 			bo.file.Abort()
 		}
@@ -132,7 +132,7 @@ func (bo *body) handleOutcome(o coding.Outcome) bool {
 
 // writeDecoded passes decoded bytes to the form, the file or the stored body.
 func (bo *body) writeDecoded(b []byte) {
-	bo.dst.Total += uint64(len(b))
+	bo.stored.Total += uint64(len(b))
 	if bo.form != nil {
 		bo.form.write(b)
 	}
@@ -141,23 +141,23 @@ func (bo *body) writeDecoded(b []byte) {
 	}
 	if bo.file != nil {
 		bo.file.Write(b)
-		bo.dst.Data = bo.file.Data // share the file's bytes instead of copying them
-		bo.dst.Truncated = bo.dst.Truncated || bo.dst.Total > uint64(len(bo.dst.Data))
+		bo.stored.Data = bo.file.Data // share the file's bytes instead of copying them
+		bo.stored.Truncated = bo.stored.Truncated || bo.stored.Total > uint64(len(bo.stored.Data))
 		return
 	}
-	remaining := bo.shared.limits.BodyBytesMax - len(bo.dst.Data)
+	remaining := bo.shared.limits.BodyBytesMax - len(bo.stored.Data)
 	if len(b) > remaining {
-		bo.dst.Truncated = true
+		bo.stored.Truncated = true
 		b = b[:max(remaining, 0)]
 	}
-	oldCap := cap(bo.dst.Data)
-	bo.dst.Data = append(bo.dst.Data, b...)
-	bo.tx.Hold(cap(bo.dst.Data) - oldCap)
+	oldCap := cap(bo.stored.Data)
+	bo.stored.Data = append(bo.stored.Data, b...)
+	bo.tx.Hold(cap(bo.stored.Data) - oldCap)
 }
 
 // gap records that n bytes are missing. An encoded body cannot be decoded after a gap.
 func (bo *body) gap(n int64) {
-	bo.dst.Truncated = true
+	bo.stored.Truncated = true
 	if bo.form != nil {
 		bo.form.gap(n)
 	}
@@ -172,11 +172,11 @@ func (bo *body) gap(n int64) {
 
 // finish ends the body. complete is true if all of it has arrived.
 func (bo *body) finish(c *proto.Context, complete bool) {
-	if bo.dst == nil || bo.dst.Done {
+	if bo.stored == nil || bo.stored.Done {
 		return
 	}
 	bo.c = c
-	bo.dst.Done = true
+	bo.stored.Done = true
 	for i := bo.numDecoders - 1; i >= 0; i-- {
 		bo.handleOutcome(bo.decoders[i].Close(bo.sinks[i]))
 	}

@@ -29,7 +29,7 @@ func (s *BodyStream) Start(t *Transaction, dir flow.Direction, worker *Kit) {
 }
 
 // Started reports whether the body has begun and not ended.
-func (s *BodyStream) Started() bool { return s.body.dst != nil }
+func (s *BodyStream) Started() bool { return s.body.stored != nil }
 
 // Write takes bytes of the body.
 func (s *BodyStream) Write(c *proto.Context, b []byte) { s.body.write(c, b) }

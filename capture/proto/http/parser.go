@@ -68,23 +68,23 @@ var Frames = []string{"request", "response"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done, h := 0, &p.sides[dir]
+	done, side := 0, &p.sides[dir]
 	for done < len(b) && !p.mustHold(dir, b[done:]) {
-		prevStage, prevTx := h.stage, h.tx
+		prevStage, prevTx := side.stage, side.tx
 		n, v := p.step(c, dir, b[done:])
-		if c.Frames != nil && h.tx != prevTx {
-			h.markFrame(c.Frames, Frames[dir], b[done:], n)
+		if c.Frames != nil && side.tx != prevTx {
+			side.markFrame(c.Frames, Frames[dir], b[done:], n)
 		}
 		done += n
 		if v != proto.Continue {
 			return done, v
 		}
-		if n == 0 && h.stage == prevStage {
+		if n == 0 && side.stage == prevStage {
 			break
 		}
 	}
 	// The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
-	if done == len(b) && (h.stage == atTrailing || h.stage == atProtocol) {
+	if done == len(b) && (side.stage == atTrailing || side.stage == atProtocol) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}
@@ -115,8 +115,8 @@ func (p *Parser) mustHold(dir flow.Direction, b []byte) bool {
 // step consumes the bytes of the current stage and returns their number. Zero means that more input is needed, unless
 // the stage changed, in which case the next stage consumes.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
-	switch h.stage {
+	side := &p.sides[dir]
+	switch side.stage {
 	case atStart, atLost:
 		return p.startLine(c, dir, b)
 	case atHeaders, atTrailer:
@@ -124,24 +124,24 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	case atTrailing, atHeadlessBody:
 		return p.readTrailing(c, dir, b)
 	case atLength, atData:
-		if h.expectRejected && p.isBodySkipped(b) {
+		if side.expectRejected && p.isBodySkipped(b) {
 			return 0, p.complete(c, dir)
 		}
-		n := int(min(int64(len(b)), h.left))
-		h.body.write(c, b[:n])
-		h.left -= int64(n)
-		h.tx.Touch(dir)
-		if h.left == 0 {
-			if h.stage == atData {
-				h.stage = atDataEnd
+		n := int(min(int64(len(b)), side.left))
+		side.body.write(c, b[:n])
+		side.left -= int64(n)
+		side.tx.Touch(dir)
+		if side.left == 0 {
+			if side.stage == atData {
+				side.stage = atDataEnd
 			} else {
-				h.stage = atTrailing
+				side.stage = atTrailing
 			}
 		}
 		return n, proto.Continue
 	case atClose:
-		h.body.write(c, b)
-		h.tx.Touch(dir)
+		side.body.write(c, b)
+		side.tx.Touch(dir)
 		return len(b), proto.Continue
 	case atDataEnd:
 		return p.chunkEnd(dir, b)
@@ -153,34 +153,34 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // startLine reads a request or status line.
 func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
-	if h.scanned == 0 {
+	side := &p.sides[dir]
+	if side.scanned == 0 {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
 		}
 	}
-	i := bytes.IndexByte(b[min(h.scanned, len(b)):], '\n')
+	i := bytes.IndexByte(b[min(side.scanned, len(b)):], '\n')
 	if i < 0 {
-		h.scanned = len(b)
+		side.scanned = len(b)
 		// Wait for the rest of the line, unless it is too long or is server data that cannot be a status line.
-		if len(b) <= p.limits.HeaderBytesMax && (h.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
+		if len(b) <= p.limits.HeaderBytesMax && (side.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
 			return 0, proto.Continue
 		}
-		if h.stage == atLost || dir == flow.ToClient {
-			h.scanned = 0
+		if side.stage == atLost || dir == flow.ToClient {
+			side.scanned = 0
 			return len(b), p.handleNonResponse(c, dir, b)
 		}
 		p.begin(c, dir).Anomaly("request_field_too_long")
 		return 0, proto.Fail
 	}
-	n := h.scanned + i + 1
-	h.scanned = 0
+	n := side.scanned + i + 1
+	side.scanned = 0
 	line := bytes.TrimRight(b[:n-1], "\r")
-	if h.stage == atLost {
+	if side.stage == atLost {
 		// After a gap, skip lines until one looks like a start line.
-		if dir == flow.ToServer && (h.midLine || requestLike(line) == proto.No) ||
+		if dir == flow.ToServer && (side.midLine || requestLike(line) == proto.No) ||
 			dir == flow.ToClient && responseLike(line) != proto.Yes {
-			h.midLine = false
+			side.midLine = false
 			return n, proto.Continue
 		}
 	}
@@ -199,20 +199,20 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 // handleMissingProtocol inspects the bytes after a request line without a protocol, which are either another request or
 // headers.
 func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.Verdict) {
-	h := &p.sides[flow.ToServer]
+	side := &p.sides[flow.ToServer]
 	if n := emptyLines(b); n > 0 {
 		p.complete(c, flow.ToServer)
 		return n, proto.Continue
 	}
-	h.tx.Anomaly("request_line_missing_protocol")
-	h.stage = atHeaders
+	side.tx.Anomaly("request_line_missing_protocol")
+	side.stage = atHeaders
 	return p.headers(c, flow.ToServer, b)
 }
 
 // handleNonResponse handles server bytes that do not start a response: the body of an HTTP/0.9 response, or noise.
 func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
-	h := &p.sides[dir]
-	if h.stage == atLost || dir == flow.ToServer {
+	side := &p.sides[dir]
+	if side.stage == atLost || dir == flow.ToServer {
 		return proto.Continue
 	}
 	t := p.begin(c, dir)
@@ -221,11 +221,11 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 		t.Anomaly("response_invalid_protocol")
 	}
 	t.advance(dir, InBody)
-	h.body.start(t, dir, p.shared)
-	h.body.write(c, b)
-	h.stage = atHeadlessBody
+	side.body.start(t, dir, p.shared)
+	side.body.write(c, b)
+	side.stage = atHeadlessBody
 	if t.RequestSeen && t.Request.Protocol == nil {
-		h.stage = atClose
+		side.stage = atClose
 	}
 	return proto.Continue
 }
@@ -248,7 +248,7 @@ func emptyLines(b []byte) int {
 
 // begin starts the message of a direction: a new transaction for a request, the oldest waiting one for a response.
 func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
-	h := &p.sides[dir]
+	side := &p.sides[dir]
 	if dir == flow.ToClient && len(p.waiting) > 0 {
 		w := &p.waiting[0]
 		if w.tx == nil {
@@ -258,15 +258,15 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 			w.tx.Request.ContentLength = -1
 			c.Begin(w.tx)
 		}
-		h.tx = w.tx
-		h.tx.ResponseSeen = true
-		return h.tx
+		side.tx = w.tx
+		side.tx.ResponseSeen = true
+		return side.tx
 	}
 	t := &Transaction{}
 	t.Request.ContentLength = -1
 	t.Response.ContentLength = -1
 	c.Begin(t)
-	h.tx = t
+	side.tx = t
 	if dir == flow.ToServer {
 		t.RequestSeen = true
 		p.sawRequest = true
@@ -286,24 +286,24 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 
 // headers reads a header block or a trailer once it is whole.
 func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
-	n := headersEnd(b, h.scanned)
+	side := &p.sides[dir]
+	n := headersEnd(b, side.scanned)
 	if n < 0 {
-		h.scanned = len(b)
+		side.scanned = len(b)
 		if len(b) <= p.limits.HeaderBytesMax {
 			return 0, proto.Continue
 		}
-		h.tx.Anomaly(sideName(dir) + "_field_too_long")
-		h.tx.Touch(dir)
+		side.tx.Anomaly(sideName(dir) + "_field_too_long")
+		side.tx.Touch(dir)
 		return 0, proto.Fail
 	}
-	h.scanned = 0
-	if h.stage == atTrailer {
-		h.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
-		h.stage = atTrailing
+	side.scanned = 0
+	if side.stage == atTrailer {
+		side.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
+		side.stage = atTrailing
 		return n, proto.Continue
 	}
-	h.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
+	side.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
 	if dir == flow.ToServer {
 		return n, p.requestHeaders(c)
 	}
@@ -312,21 +312,21 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 
 // complete ends the current message of a direction.
 func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
-	h := &p.sides[dir]
-	t := h.tx
-	h.body.finish(c, !h.truncated)
-	if dir == flow.ToServer && !h.truncated {
+	side := &p.sides[dir]
+	t := side.tx
+	side.body.finish(c, !side.truncated)
+	if dir == flow.ToServer && !side.truncated {
 		for _, name := range t.hostAnomalies {
 			t.Anomaly(name)
 		}
 	}
-	h.truncated = false
-	h.expectRejected = false
-	h.stage = atStart
-	h.tx = nil
-	h.scanned = 0
-	if h.midLine {
-		h.stage = atLost
+	side.truncated = false
+	side.expectRejected = false
+	side.stage = atStart
+	side.tx = nil
+	side.scanned = 0
+	if side.midLine {
+		side.stage = atLost
 	}
 	t.Side(dir).Body.Done = true
 	t.advance(dir, Done)
@@ -384,56 +384,56 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.sides[dir]
-	if h.tx == nil {
-		h.stage = atLost
-		h.scanned = 0
+	side := &p.sides[dir]
+	if side.tx == nil {
+		side.stage = atLost
+		side.scanned = 0
 		return proto.Continue
 	}
-	m := h.tx.Side(dir)
+	m := side.tx.Side(dir)
 	m.Gap = true
 	switch {
-	case h.stage == atClose:
-		h.body.gap(n)
-	case h.stage == atLength && n < h.left, h.stage == atData && n < h.left:
-		h.left -= n
-		h.body.gap(n)
-	case h.stage == atLength && n == h.left:
-		h.body.gap(n)
+	case side.stage == atClose:
+		side.body.gap(n)
+	case side.stage == atLength && n < side.left, side.stage == atData && n < side.left:
+		side.left -= n
+		side.body.gap(n)
+	case side.stage == atLength && n == side.left:
+		side.body.gap(n)
 		return p.complete(c, dir)
 	default:
 		p.abandon(c, dir, rest)
-		h.stage = atLost
+		side.stage = atLost
 	}
 	return proto.Continue
 }
 
 // abandon ends a message that will not be completed, keeping the part received so far.
 func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.sides[dir]
-	t := h.tx
+	side := &p.sides[dir]
+	t := side.tx
 	if t == nil {
 		return
 	}
-	if h.stage == atHeaders && len(rest) > 0 {
+	if side.stage == atHeaders && len(rest) > 0 {
 		t.parseHeaders(dir, bytes.Clone(rest), p.limits)
 		t.resolveHost(dir, c.Flow.Server.Port())
 	}
-	if h.stage == atChunk && len(rest) > 0 {
-		h.body.write(c, rest) // an unterminated size line: the body is not really chunked
+	if side.stage == atChunk && len(rest) > 0 {
+		side.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
-	h.truncated = h.stage != atClose && h.stage != atHeadlessBody
-	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || h.truncated && h.stage != atHeaders
+	side.truncated = side.stage != atClose && side.stage != atHeadlessBody
+	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || side.truncated && side.stage != atHeaders
 	p.complete(c, dir)
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.sides[dir]
+	side := &p.sides[dir]
 	switch {
-	case h.tx != nil:
+	case side.tx != nil:
 		p.abandon(c, dir, rest)
-	case h.stage == atStart && len(rest) > 0:
+	case side.stage == atStart && len(rest) > 0:
 		p.lastLine(c, dir, rest)
 	}
 	if dir == flow.ToClient {

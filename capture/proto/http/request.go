@@ -10,7 +10,7 @@ import (
 // parseRequestLine parses a request line: method, target and protocol, separated by white space as leniently as servers
 // accept. line is retained.
 func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.sides[flow.ToServer]
+	side := &p.sides[flow.ToServer]
 	t := p.begin(c, flow.ToServer)
 	r := &t.Request
 	r.Line = line
@@ -38,13 +38,13 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	t.advance(flow.ToServer, InHeaders)
 	// A GET without a protocol may be HTTP/0.9, which has no headers.
 	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
-		h.stage = atProtocol
+		side.stage = atProtocol
 		return proto.Continue
 	}
 	if noProtocol {
 		t.Anomaly("request_line_missing_protocol")
 	}
-	h.stage = atHeaders
+	side.stage = atHeaders
 	return proto.Continue
 }
 
@@ -147,8 +147,8 @@ func (t *Transaction) checkAuthScheme(v []byte) {
 
 // requestHeaders chooses the stage that follows a request's header block.
 func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
-	h := &p.sides[flow.ToServer]
-	t := h.tx
+	side := &p.sides[flow.ToServer]
+	t := side.tx
 	r := &t.Request
 	t.resolveHost(flow.ToServer, c.Flow.Server.Port())
 	t.parseFraming(flow.ToServer, &r.Message)
@@ -156,25 +156,25 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 	t.advance(flow.ToServer, InBody)
 	switch {
 	case r.Chunked:
-		h.stage = atChunk
+		side.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage = atLength
-		h.left = r.ContentLength
+		side.stage = atLength
+		side.left = r.ContentLength
 	default:
 		if bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1") {
-			h.stage = atClose
+			side.stage = atClose
 			break
 		}
 		if t.requestsSwitch() {
 			return p.complete(c, flow.ToServer)
 		}
-		h.stage = atTrailing
+		side.stage = atTrailing
 		return proto.Continue
 	}
-	p.startBody(t, h, flow.ToServer)
+	p.startBody(t, side, flow.ToServer)
 	return proto.Continue
 }
 
-func (p *Parser) startBody(t *Transaction, h *directionState, dir flow.Direction) {
-	h.body.start(t, dir, p.shared)
+func (p *Parser) startBody(t *Transaction, side *directionState, dir flow.Direction) {
+	side.body.start(t, dir, p.shared)
 }

@@ -29,7 +29,7 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 		return 0, p.complete(c, dir)
 	}
 	h.tx.Anomaly([2]string{flow.ToServer: "request_body_unexpected", flow.ToClient: "response_body_unexpected"}[dir])
-	if h.body.dst == nil {
+	if h.body.stored == nil {
 		p.startBody(h.tx, h, dir)
 	}
 	h.body.write(c, b[:n])
