@@ -315,6 +315,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	side := &p.sides[dir]
 	t := side.tx
 	side.body.finish(c, !side.truncated)
+	// Host anomalies are raised only for a complete request.
 	if dir == flow.ToServer && !side.truncated {
 		for _, name := range t.hostAnomalies {
 			t.Anomaly(name)

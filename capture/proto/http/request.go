@@ -161,6 +161,7 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 		side.stage = atLength
 		side.left = r.ContentLength
 	default:
+		// The body of a PUT without a length, in a protocol other than HTTP/1.x, lasts until the connection closes.
 		if bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1") {
 			side.stage = atClose
 			break

@@ -196,8 +196,8 @@ func cleanPath(b []byte) int {
 
 func hasPrefix(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
-// hostName returns the host of an authority or Host value: without user, port and surrounding space, in lower case.
-// valid is false when it is no host name or its port is no number. port is -1 when there is none.
+// hostName returns the host of an authority or Host value, in lower case and without user, port and surrounding space.
+// valid is false if the host name is invalid or the port is not a number. port is -1 if there is none.
 func hostName(b []byte) (host []byte, port int, valid bool) {
 	b = bytes.TrimSpace(b)
 	if i := bytes.LastIndexByte(b, '@'); i >= 0 {
