@@ -189,7 +189,7 @@ func (s *directionState) decompress(t *Transaction) {
 		s.inflate.Reset()
 		s.broken = false
 	} else {
-		s.inflate.Again()
+		s.inflate.NextMessage()
 	}
 	if s.broken {
 		return

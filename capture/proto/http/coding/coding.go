@@ -83,13 +83,13 @@ type Decoder struct {
 	pool        *Pool
 	outcome     Outcome
 	ended       bool
-	rawPrefix   []byte // input received before the first output
-	passthrough bool   // input is passed through unchanged
-	form        form   // how the DEFLATE data is wrapped
-	tentative   []byte // output withheld until the input proves to be raw DEFLATE
-	head        []byte // partial gzip or zlib header, or buffered zstd input
-	inBody      bool   // the header has been consumed
-	trailerLeft int    // bytes of a gzip trailer still to skip
+	rawPrefix   []byte   // input received before the first output
+	passthrough bool     // input is passed through unchanged
+	wrapping    wrapping // how the DEFLATE data is wrapped
+	tentative   []byte   // output withheld until the input proves to be raw DEFLATE
+	head        []byte   // partial gzip or zlib header, or buffered zstd input
+	inBody      bool     // the header has been consumed
+	trailerLeft int      // bytes of a gzip trailer still to skip
 
 	inflate     *Inflater
 	brotli      *brotli.Reader
@@ -263,13 +263,13 @@ func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	case d.out > 0:
 		d.outcome = Failed
 	default:
-		held := d.rawPrefix
+		prefix := d.rawPrefix
 		d.passthrough = true
 		d.ended = false
 		d.rawPrefix = nil
 		d.head = nil
 		d.tentative = nil
-		if d.emit(held) && len(overflow) > 0 {
+		if d.emit(prefix) && len(overflow) > 0 {
 			d.emit(overflow)
 		}
 		if d.outcome == Fine {

@@ -2,11 +2,11 @@ package coding
 
 import "bytes"
 
-// form is how DEFLATE is wrapped.
-type form uint8
+// wrapping is how DEFLATE is wrapped.
+type wrapping uint8
 
 const (
-	formUnknown form = iota
+	formUnknown wrapping = iota
 	formGzip
 	formZlib
 	formRaw
@@ -15,7 +15,7 @@ const (
 // decodeDeflate decodes gzip, zlib or raw DEFLATE, detected from the bytes, because servers mix up the names and
 // clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
-	if d.form == formUnknown {
+	if d.wrapping == formUnknown {
 		d.head = append(d.head, b...)
 		if len(d.head) < 3 {
 			return nil
@@ -24,20 +24,20 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		d.head = nil
 		switch {
 		case b[0] == 0x1f && b[1] == 0x8b:
-			d.form = formGzip
+			d.wrapping = formGzip
 		// A zlib header (RFC 1950) has method 8, a window of at most 32 KiB, a valid check value, and no preset
 		// dictionary.
 		case b[0]&0xf == 8 && b[0]>>4 <= 7 && (int(b[0])<<8|int(b[1]))%31 == 0 && b[1]&0x20 == 0:
-			d.form = formZlib
+			d.wrapping = formZlib
 			d.inBody = true
 			b = b[2:]
 		default:
-			d.form = formRaw
+			d.wrapping = formRaw
 			d.inBody = true
 			d.tentative = []byte{}
 		}
 	}
-	if d.form == formGzip {
+	if d.wrapping == formGzip {
 		return d.decodeGzip(b)
 	}
 	sink := d.limitedSink

@@ -77,8 +77,8 @@ func (in *Inflater) Reset() {
 	in.flushed = 0
 }
 
-// Again starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
-func (in *Inflater) Again() {
+// NextMessage starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
+func (in *Inflater) NextMessage() {
 	in.bits = 0
 	in.numBits = 0
 	in.state = atBlock
@@ -245,7 +245,7 @@ func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, needInput bool
 
 // readLengths reads the code lengths of a dynamic block, one symbol a call.
 func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err error) {
-	all := in.literals + in.distances
+	total := in.literals + in.distances
 	savedBits := in.bits
 	savedNumBits := in.numBits
 	symbol, status := in.literal.next(in)
@@ -280,17 +280,17 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		in.numBits = savedNumBits
 		return b, true, nil
 	}
-	if in.read+repeat > all {
+	if in.read+repeat > total {
 		return nil, false, ErrFormat
 	}
 	for range repeat {
 		in.lengths[32+in.read] = value
 		in.read++
 	}
-	if in.read < all {
+	if in.read < total {
 		return b, false, nil
 	}
-	list := in.lengths[32 : 32+all]
+	list := in.lengths[32 : 32+total]
 	if list[256] == 0 { // no end of block
 		return nil, false, ErrFormat
 	}
@@ -383,9 +383,9 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
 		}
 		n := int(lengthBase[symbol]) + int(in.takeBits(extra))
-		symbol, ok := in.distance.next(in)
-		if ok <= 0 {
-			return in.rewindOrFail(b, ok, savedBits, savedNumBits)
+		symbol, distanceStatus := in.distance.next(in)
+		if distanceStatus <= 0 {
+			return in.rewindOrFail(b, distanceStatus, savedBits, savedNumBits)
 		}
 		if symbol > 29 {
 			return nil, false, ErrFormat
@@ -394,11 +394,11 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		if in.numBits < extra {
 			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
 		}
-		back := int(distanceBase[symbol]) + int(in.takeBits(extra))
-		if back > in.used {
+		distance := int(distanceBase[symbol]) + int(in.takeBits(extra))
+		if distance > in.used {
 			return nil, false, ErrFormat
 		}
-		in.copyMatch(back, n)
+		in.copyMatch(distance, n)
 	}
 }
 
@@ -414,8 +414,8 @@ func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint
 }
 
 // copyMatch copies n bytes from back bytes ago; they may overlap.
-func (in *Inflater) copyMatch(back, n int) {
-	from, to := in.used-back, in.used
+func (in *Inflater) copyMatch(distance, n int) {
+	from, to := in.used-distance, in.used
 	in.used += n
 	for done := 0; done < n; { // each iteration doubles the length that one copy can take
 		done += copy(in.buf[to+done:to+n], in.buf[from:to+done])
