@@ -252,7 +252,7 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 }
 
 // updateOutcome derives the outcome from a decoding error. If decoding failed before any output, it passes the input
-// through instead.
+// through instead: first rawPrefix, and then overflow, the part of the latest input that did not fit into rawPrefix.
 func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	switch {
 	case d.outcome != Fine:

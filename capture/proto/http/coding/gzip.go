@@ -2,7 +2,7 @@ package coding
 
 import "bytes"
 
-// wrapping is how DEFLATE is wrapped.
+// wrapping is the container around DEFLATE data.
 type wrapping uint8
 
 const (
@@ -34,6 +34,7 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		default:
 			d.wrapping = formRaw
 			d.inBody = true
+			// Raw DEFLATE has no signature, so withhold its output until enough input has decoded without error.
 			d.tentative = []byte{}
 		}
 	}

@@ -186,6 +186,7 @@ var codeOrder = [19]uint8{16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2,
 func (in *Inflater) refill(b []byte) []byte {
 	if len(b) >= 8 && in.numBits < 56 {
 		in.bits |= binary.LittleEndian.Uint64(b) << in.numBits
+		// Keep only the n whole bytes that fit into the bit buffer.
 		n := (63 - in.numBits) >> 3
 		in.numBits += n << 3
 		in.bits &= 1<<in.numBits - 1
@@ -248,6 +249,7 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 	total := in.literals + in.distances
 	savedBits := in.bits
 	savedNumBits := in.numBits
+	// status is 1 on success, 0 if more bits are needed, and -1 for an invalid code.
 	symbol, status := in.literal.next(in)
 	if status < 0 {
 		return nil, false, ErrFormat
@@ -355,6 +357,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		savedBits := in.bits
 		savedNumBits := in.numBits
 		var symbol uint
+		// This is huffmanTable.next, inlined. An entry holds the symbol above the four bits of the code's length.
 		if e := in.literal.fast[in.bits&(1<<literalBits-1)]; e != 0 && uint(e&15) <= in.numBits {
 			in.bits >>= e & 15
 			in.numBits -= uint(e & 15)
@@ -367,6 +370,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 			}
 		}
 		switch {
+		// Symbols below 256 are literals, 256 ends the block, and the others begin a match.
 		case symbol < 256:
 			in.buf[in.used] = byte(symbol)
 			in.used++
@@ -413,7 +417,7 @@ func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint
 	return b, true, nil
 }
 
-// copyMatch copies n bytes from back bytes ago; they may overlap.
+// copyMatch copies n bytes from distance bytes ago; they may overlap.
 func (in *Inflater) copyMatch(distance, n int) {
 	from, to := in.used-distance, in.used
 	in.used += n
@@ -461,6 +465,7 @@ func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 		}
 		code |= int(inflater.bits >> (n - 1) & 1)
 		count := int(t.count[n])
+		// Codes of one length are consecutive. first is the lowest of length n, and index is its position in symbol.
 		if code-count < first {
 			inflater.takeBits(n)
 			return uint(t.symbol[index+code-first]), 1
