@@ -71,7 +71,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 	}
 	h.blockOpen = true
 	h.blockFailed = false
-	h.first = true
+	h.atBlockStart = true
 	h.fields = nil
 	h.blockSize = 0
 	p.decodeFragment(c, dir, flags, b)
@@ -81,8 +81,8 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
 	h := &p.half[dir]
 	t := h.blockStream.tx
-	if h.first && len(b) > 0 {
-		h.first = false
+	if h.atBlockStart && len(b) > 0 {
+		h.atBlockStart = false
 		t.Frames[dir].recordSizeUpdates(b)
 	}
 	if !h.blockFailed {
@@ -172,17 +172,17 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	}
 }
 
-func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header) {
-	t := s.tx
+func (p *Parser) setFields(st *stream, side flow.Direction, fields []http.Header) {
+	t := st.tx
 	if side == flow.ToServer && hasHostMismatch(fields) {
 		t.Anomaly("authority_host_mismatch")
 	}
 	t.SetFields(side, fields, protocolName)
-	s.headersSeen[side] = true
-	s.dns[side] = nil
+	st.headersSeen[side] = true
+	st.dns[side] = nil
 	switch {
 	case side == flow.ToClient && t.Response.Status >= 100 && t.Response.Status < 200:
-		s.headersSeen[side] = false // the final response comes under the same stream
+		st.headersSeen[side] = false // the final response comes under the same stream
 		t.Advance(side, http.InHeaders)
 		return
 	case side == flow.ToServer:
@@ -191,7 +191,7 @@ func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header)
 			t.Anomaly("userinfo_in_uri")
 		}
 	}
-	s.dns[side] = newDoHMessage(t, side)
+	st.dns[side] = newDoHMessage(t, side)
 	t.Advance(side, http.InBody)
 }
 

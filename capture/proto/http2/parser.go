@@ -45,11 +45,11 @@ type halfState struct {
 	pushed           bool // the block is of PUSH_PROMISE
 	headersEndStream bool // its HEADERS frame ends the side
 	blockFailed      bool
-	first            bool // no byte of the block was read
+	atBlockStart     bool // no byte of the block was read
 
 	// lost is set after a gap, until a plausible frame header is found.
-	lost    bool
-	highest uint32 // highest stream ID opened
+	lost            bool
+	highestStreamID uint32 // highest stream ID opened
 }
 
 // stream is an open stream.
@@ -89,8 +89,8 @@ func NewExpected(l http.Limits) func(data any) proto.Parser {
 	}
 }
 
-func newParser(worker *http.Kit) *Parser {
-	p := &Parser{kit: worker, streams: map[uint32]*stream{}}
+func newParser(kit *http.Kit) *Parser {
+	p := &Parser{kit: kit, streams: map[uint32]*stream{}}
 	for dir := range p.half {
 		p.resetTable(flow.Direction(dir))
 	}

@@ -30,8 +30,8 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	}
 	p.streams[id] = s
 	p.order = append(p.order, id)
-	if h := &p.half[dir]; id > h.highest {
-		h.highest = id
+	if h := &p.half[dir]; id > h.highestStreamID {
+		h.highestStreamID = id
 	} else if id&1 == 1 == (dir == flow.ToServer) && !h.lost {
 		t.Anomaly("stream_id_reuse")
 	}
@@ -135,7 +135,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.handleConnectionFrame(c, dir, kind, b)
 		return
 	}
-	highest := h.highest
+	highest := h.highestStreamID
 	s := p.stream(c, dir, id)
 	t := s.tx
 	f := &t.Frames[dir]
@@ -145,7 +145,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.headers(c, dir, s, kind, flags, b)
 		return
 	case FramePriority:
-		h.highest = highest // it may name a stream that is opened much later, or never
+		h.highestStreamID = highest // it may name a stream that is opened much later, or never
 		if len(b) == 5 {
 			f.Priorities = appendBounded(f.Priorities, b[4])
 		} else {
