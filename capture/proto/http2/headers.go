@@ -50,6 +50,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 			t.Anomaly("invalid_frame_length")
 			return
 		}
+		// The top bit of a stream ID is reserved.
 		promised := be32(b) &^ (1 << 31)
 		b = b[4:]
 		if promised == 0 || dir == flow.ToServer {
@@ -159,6 +160,7 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	switch {
 	// The side has already ended, so the block is ignored.
 	case t.Progress(side) >= http.Done:
+	// A second header block holds trailers if it follows the body or ends the stream.
 	case s.headersSeen[side] && (s.body[side].Started() || endsStream):
 		t.SetTrailers(side, fields)
 		t.Advance(side, http.InTrailer)

@@ -136,6 +136,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	n := min(len(b), len(preface))
 	if string(b[:n]) != preface[:n] {
+		// The data looks like an HTTP/1 request, so detect the protocol again.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
@@ -217,6 +218,7 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 	kind := b[3]
 	flags := b[4]
 	id := binary.BigEndian.Uint32(b[5:]) &^ (1 << 31)
+	// Mark the whole frame, its header and its payload for rules that inspect frames.
 	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+n)
 	if kind == FrameData && id > 0 {
 		return p.beginData(c, dir, b, n, flags, id)
@@ -327,6 +329,7 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	h := &p.half[dir]
 	switch {
+	// A gap within skipped bytes, or within the content of a DATA frame, leaves the framing intact.
 	case int64(h.skip) >= n && h.dataStream == nil && h.dataLeft == 0:
 		h.skip -= int(n)
 		return proto.Continue
@@ -341,6 +344,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 		}
 		return proto.Continue
 	}
+	// The frame boundary is lost, and the header table may be out of step. Reset both.
 	if h.dataStream != nil {
 		p.endSide(c, dir, h.dataStream, false)
 	}

@@ -32,6 +32,7 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	p.order = append(p.order, id)
 	if h := &p.half[dir]; id > h.highestStreamID {
 		h.highestStreamID = id
+		// The ID has the parity of the streams that this side opens. After a gap, it proves nothing.
 	} else if id&1 == 1 == (dir == flow.ToServer) && !h.lost {
 		t.Anomaly("stream_id_reuse")
 	}
