@@ -106,6 +106,7 @@ var v2Names = [...]string{typeEncryption: "alg_enc", typePRF: "alg_prf", typeInt
 
 // isPlausibleHeader reports whether b has a plausible IKE header.
 func isPlausibleHeader(b []byte) bool {
+	// The initiator's SPI must not be zero, and the length field must equal the size of the datagram.
 	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 ||
 		uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
 		return false
@@ -148,6 +149,7 @@ func (m *Message) parse(b []byte) bool {
 		}
 		next = r.U8()
 		r.Skip(1)
+		// The length includes the 4-byte generic payload header.
 		body := r.Bytes(int(r.BE16()) - 4)
 		if r.Short() {
 			return false
@@ -159,6 +161,8 @@ func (m *Message) parse(b []byte) bool {
 	return true
 }
 
+// parsePayload reads the body of one payload, and reports whether it is well formed. wire.Keep returns a copy of
+// limited length.
 func (m *Message) parsePayload(kind uint8, b []byte) bool {
 	isV2 := m.Major == 2
 	switch {
@@ -230,6 +234,7 @@ func (m *Message) parseProposals(b []byte) bool {
 			p.Transforms = append(p.Transforms, t)
 			m.numTransforms++
 		}
+		// The known protocols are ISAKMP, AH, ESP and IPComp (4).
 		m.protocolsKnown = m.protocolsKnown && p.Protocol >= protoISAKMP && p.Protocol <= 4
 		m.proposalsValid = m.proposalsValid && count > 0 && int(count) == len(p.Transforms)
 		m.Proposals = append(m.Proposals, p)

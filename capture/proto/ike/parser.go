@@ -42,6 +42,7 @@ func (t *Transaction) Complete(flow.Direction) bool { return true }
 // Chosen returns the attributes of the proposal that the responder chose. It returns nil if the message is from the
 // initiator or has no proposal.
 func (t *Transaction) Chosen() []Attribute {
+	// Only is the direction in which the message was sent.
 	if t.Only != flow.ToClient || len(t.Proposals) == 0 {
 		return nil
 	}
