@@ -40,13 +40,13 @@ type directionState struct {
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	ctx        *proto.Context
-	dirs       [2]directionState
-	commanding *Transaction   // transaction whose command is being read
-	waiting    []*Transaction // transactions that await their tagged response, oldest first
-	responding *Transaction   // transaction whose response is being read
-	user       []byte
-	clientSeen bool // the client has sent something
+	ctx             *proto.Context
+	dirs            [2]directionState
+	currentCommand  *Transaction   // transaction whose command is being read
+	waiting         []*Transaction // transactions that await their tagged response, oldest first
+	currentResponse *Transaction   // transaction whose response is being read
+	user            []byte
+	clientSeen      bool // the client has sent something
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -145,7 +145,7 @@ func (p *Parser) parseRequest(b []byte) {
 	state := &p.dirs[flow.ToServer]
 	p.clientSeen = true
 	before, n := literalSize(b)
-	switch t := p.commanding; {
+	switch t := p.currentCommand; {
 	case state.afterLiteral && t != nil: // continues the command after a literal
 		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
@@ -163,7 +163,7 @@ func (p *Parser) parseRequest(b []byte) {
 		state.text = append(state.text[:0], b[:min(len(b), lineKeptMax)]...)
 		p.beginCommand(b)
 	}
-	t := p.commanding
+	t := p.currentCommand
 	state.afterLiteral = n >= 0
 	if n > 0 {
 		state.literalLeft = n
@@ -207,7 +207,7 @@ func (p *Parser) beginCommand(b []byte) {
 		p.ctx.Malformed++
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
-	p.commanding = t
+	p.currentCommand = t
 	if len(p.waiting) >= waitingMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
@@ -323,9 +323,9 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 	state := &p.dirs[dir]
 	state.literalLeft -= int64(len(b))
-	t := p.commanding
+	t := p.currentCommand
 	if dir == flow.ToClient {
-		t = p.responding
+		t = p.currentResponse
 	}
 	switch {
 	case state.mail != nil:
@@ -390,10 +390,10 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		for _, t := range p.waiting {
 			t.finish()
 		}
-		if p.responding != nil {
-			p.responding.finish()
+		if p.currentResponse != nil {
+			p.currentResponse.finish()
 		}
 		p.waiting = nil
-		p.responding = nil
+		p.currentResponse = nil
 	}
 }

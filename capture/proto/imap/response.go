@@ -12,8 +12,8 @@ import (
 func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	state := &p.dirs[flow.ToClient]
 	before, n := literalSize(b)
-	if state.afterLiteral && p.responding != nil { // continues the response after a literal
-		t := p.responding
+	if state.afterLiteral && p.currentResponse != nil { // continues the response after a literal
+		t := p.currentResponse
 		t.keepResponse(b)
 		t.Touch(flow.ToClient)
 		p.expectLiteral(t, before, n)
@@ -31,7 +31,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	}
 	t.keepResponse(b)
 	t.markBegun(flow.ToClient)
-	p.responding = t
+	p.currentResponse = t
 	p.expectLiteral(t, before, n)
 	if t.Command == nil && !state.afterLiteral {
 		t.finish()
@@ -142,7 +142,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	t.Status = []byte(word)
 	t.finish()
 	if word != "OK" {
-		if t == p.commanding && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
+		if t == p.currentCommand && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
 			p.abortMail(flow.ToServer)
 			p.dirs[flow.ToServer].literalLeft, p.dirs[flow.ToServer].afterLiteral = 0, false
 		}
