@@ -109,6 +109,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
+		// This is the remainder of an overlong line.
 		if l.Rest {
 			continue
 		}
@@ -148,6 +149,7 @@ func (p *Parser) parseRequest(b []byte) {
 	switch t := p.currentCommand; {
 	case state.afterLiteral && t != nil: // continues the command after a literal
 		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
+	// The line answers a SASL challenge of the AUTHENTICATE command in progress.
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
 		t.keepRequest(b)
 		p.parseSASLResponse(t, b)
