@@ -30,6 +30,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	word, args := line.Word(bytes.TrimRight(first, "\r"))
 	command := string(line.Fold(word, 8))
 	if !complete {
+		// The line is incomplete. It may be IRC if its first word is a registration command, or the beginning of one.
 		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
 				if n := min(len(word), len(w)); command == w || command == w[:n] && n == len(word) {
@@ -109,6 +110,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
+		// Skip the remainder of an overlong line, and empty lines.
 		if l.Rest || len(l.Text) == 0 {
 			continue
 		}
@@ -134,6 +136,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 		t.Anomaly("line_too_long")
 	}
 	switch {
+	// Track the client's nickname: the one that it asks for, the one in the server's welcome (001), or a change that
+	// the server confirms.
 	case dir == flow.ToServer && t.Command == "NICK" && len(t.Params) > 0,
 		dir == flow.ToClient && t.Command == "001" && len(t.Params) > 0,
 		dir == flow.ToClient && t.Command == "NICK" && len(t.Params) > 0 && bytes.Equal(t.Nick(), p.nick):
