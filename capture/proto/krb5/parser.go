@@ -36,9 +36,9 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		b = b[lengthPrefixBytes:]
 	}
-	kind, ok, more := parseHeader(b)
+	kind, ok, needMore := parseHeader(b)
 	switch {
-	case more && p.Port(88) && !p.Datagram:
+	case needMore && p.Port(88) && !p.Datagram:
 		return proto.Maybe
 	case !ok:
 		return proto.No
@@ -51,7 +51,7 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // parseHeader checks the start of a message: an application tag, a sequence, version 5, and a type equal to the tag.
 // more is true if b is too short to decide.
-func parseHeader(b []byte) (kind byte, ok, more bool) {
+func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	if len(b) == 0 {
 		return 0, false, true
 	}
