@@ -25,6 +25,7 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
+		// Over TCP, a 4-byte length comes first. Reject one that is far above messageMax.
 		if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] > messageMax>>16 {
 			return proto.No
 		}
@@ -43,6 +44,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	case !ok:
 		return proto.No
 	}
+	// A request to the client, or a reply to the server, means that the flow's sides are swapped.
 	if request := kind == ASRequest || kind == TGSRequest || kind == APRequest; request == (p.Dir == flow.ToClient) {
 		return proto.Reversed
 	}
@@ -50,7 +52,7 @@ func Recognise(p *proto.Probe) proto.Match {
 }
 
 // parseHeader checks the start of a message: an application tag, a sequence, version 5, and a type equal to the tag.
-// more is true if b is too short to decide.
+// needMore is true if b is too short to decide.
 func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	if len(b) == 0 {
 		return 0, false, true
@@ -72,6 +74,7 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 		}
 		n := b[at]
 		at++
+		// In the long form of a length, the low bits give the number of bytes that follow.
 		if n >= 0x80 {
 			if n == 0x80 || n > 0x84 {
 				return 0, false, false
@@ -165,6 +168,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	case ASRequest, TGSRequest:
 		p.lastRequest = t.Type
 	case Error:
+		// Failed is the type of the request that caused the error.
 		t.Failed = p.lastRequest
 	}
 	if t.HasEncrypted && Weak(t.Encryption) {
@@ -186,6 +190,8 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
+	// is lost.
 	if p.bytesToSkip[dir] == 0 && len(rest) >= lengthPrefixBytes {
 		if size := int64(binary.BigEndian.Uint32(rest)); size <= messageMax {
 			p.bytesToSkip[dir] = int(size)
