@@ -27,9 +27,9 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 // Recognise is the proto.Recogniser of LDAP. It matches a sequence of a message ID and a known operation, with
 // consistent lengths.
 func Recognise(p *proto.Probe) proto.Match {
-	op, ok, more := parseHeader(p.Data)
+	op, ok, needMore := parseHeader(p.Data)
 	switch {
-	case more && !p.Datagram && (p.Port(389) || p.Port(3268)):
+	case needMore && !p.Datagram && (p.Port(389) || p.Port(3268)):
 		return proto.Maybe
 	case !ok:
 		return proto.No
@@ -41,7 +41,7 @@ func Recognise(p *proto.Probe) proto.Match {
 }
 
 // parseHeader checks the start of a message and returns its operation. more is true if b is too short to decide.
-func parseHeader(b []byte) (op uint32, ok, more bool) {
+func parseHeader(b []byte) (op uint32, ok, needMore bool) {
 	e, size, err := ber.Head(b)
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort) && (len(b) == 0 || b[0] == ber.Sequence)
@@ -195,9 +195,9 @@ func (p *Parser) handleRequest(c *proto.Context, dir flow.Direction, id uint64, 
 func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
 	var t *Transaction
 	at := -1
-	for i, o := range p.pending {
-		if o.Request.ID == id {
-			t, at = o, i
+	for i, pending := range p.pending {
+		if pending.Request.ID == id {
+			t, at = pending, i
 		}
 	}
 	if t == nil {
