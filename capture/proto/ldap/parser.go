@@ -34,13 +34,14 @@ func Recognise(p *proto.Probe) proto.Match {
 	case !ok:
 		return proto.No
 	}
+	// A request to the client, or a response to the server, means that the flow's sides are swapped.
 	if request, _ := isRequest(op); request == (p.Dir == flow.ToClient) {
 		return proto.Reversed
 	}
 	return proto.Yes
 }
 
-// parseHeader checks the start of a message and returns its operation. more is true if b is too short to decide.
+// parseHeader checks the start of a message and returns its operation. needMore is true if b is too short to decide.
 func parseHeader(b []byte) (op uint32, ok, needMore bool) {
 	e, size, err := ber.Head(b)
 	if err != nil {
@@ -54,6 +55,7 @@ func parseHeader(b []byte) (op uint32, ok, needMore bool) {
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort)
 	}
+	// The message ID is an integer of 3 to 7 bytes, including its tag and length.
 	if id.ID != ber.Integer || size < 3 || size > 7 || at+size > total {
 		return 0, false, false
 	}
@@ -257,6 +259,8 @@ func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) pr
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
+	// is lost.
 	if p.bytesToSkip[dir] == 0 && len(rest) > 0 {
 		if _, size, err := ber.Head(rest); err == nil && size > 0 && size <= messageMax {
 			p.bytesToSkip[dir] = size
