@@ -133,8 +133,7 @@ func parseUUBegin(b []byte) []byte {
 	return bytes.TrimSpace(rest[i:])
 }
 
-// decodeUULine appends the decoded bytes of a line to dst. The first character gives their number, and each further
-// character holds six bits. ok is false if the line is not uuencoded.
+// decodeUULine appends the decoded bytes of a line to dst. ok is false if the line is not uuencoded.
 func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	if len(b) == 0 || b[0] < ' ' || b[0] > '`' {
 		return dst, false

@@ -200,6 +200,8 @@ func (r *Reader) finishHeader() {
 		r.uuName = bytes.Clone(name)
 	}
 	isMail := mediaType == "message/rfc822" || mediaType == "message/global"
+	// A part is a file if it has a name, is marked as an attachment, or is base64 data other than text or a mail.
+	// Uuencoded files are opened by readUULine instead.
 	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) &&
 		r.coding != uuencoded {
 		r.file = r.openFile(name)
@@ -260,6 +262,7 @@ func (r *Reader) openFile(name []byte) *file.File {
 func (r *Reader) handleDelimiter(b []byte) bool {
 	found := -1
 	for i, d := range r.boundaries {
+		// Choose the longest matching boundary, and the innermost of equally long ones.
 		if bytes.HasPrefix(b, d) && (found < 0 || len(d) >= len(r.boundaries[found])) {
 			found = i
 		}
@@ -272,6 +275,7 @@ func (r *Reader) handleDelimiter(b []byte) bool {
 	r.boundaries = r.boundaries[:found+1]
 	r.head = header{}
 	r.state = inHeader
+	// Two more hyphens mark the last delimiter of a multipart.
 	if bytes.HasPrefix(b[len(d):], []byte("--")) {
 		r.boundaries = r.boundaries[:found]
 		r.state = inPreamble
@@ -429,6 +433,7 @@ func (r *Reader) Close() {
 	}
 	r.finish()
 	r.mail.Over = true
+	// Lost means that bytes are missing, so the digest would be wrong.
 	if r.mail.HeaderDone && !r.mail.Lost {
 		r.mail.BodyMD5 = hex.AppendEncode(nil, r.bodyHash.Sum(nil))
 	}
