@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	headBytes   = 7 // transaction, protocol, length, unit
-	messageMax  = 260
-	waitingMax  = 512
-	lengthStart = 6 // the length field counts from here
+	headBytes        = 7 // transaction, protocol, length, unit
+	messageMax       = 260
+	waitingMax       = 512
+	lengthCountsFrom = 6 // the length field counts from here
 )
 
 // exchangeKey matches a response to its request.
@@ -45,10 +45,10 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b[4:]))
-	if n < 2 || n > messageMax-lengthStart {
+	if n < 2 || n > messageMax-lengthCountsFrom {
 		return -1
 	}
-	return lengthStart + n
+	return lengthCountsFrom + n
 }
 
 func isMessageStart(dir flow.Direction, b []byte) bool {
