@@ -180,6 +180,7 @@ func (re *Request) parse(b []byte) string {
 		r.Skip(r.Len())
 	}
 	switch {
+	// A read went past the end, or bytes are left over.
 	case r.Short() || r.Len() > 0:
 		return "invalid_length"
 	case !valid:

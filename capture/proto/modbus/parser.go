@@ -114,6 +114,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return done, proto.Continue
 		}
 		p.parseMessage(c, dir, f.Bytes)
+		// The message is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
@@ -147,6 +148,7 @@ func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction
 
 // finishOneSided ends a transaction that has only one message.
 func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
+	// The transaction exists only in the direction dir.
 	t.OneSide = true
 	t.Only = dir
 	t.finish(dir)
