@@ -67,6 +67,7 @@ func (d *documentReader) next() (e element, ok bool) {
 	if e.kind == 0 {
 		return e, false
 	}
+	// Text reads a NUL-terminated string.
 	e.name = string(r.Text())
 	switch e.kind {
 	case bsonDouble, bsonDate, bsonTimestamp, bsonInt64:
@@ -103,6 +104,7 @@ func (d *documentReader) next() (e element, ok bool) {
 	default:
 		return e, false
 	}
+	// Short reports whether a read went past the end.
 	return e, !r.Short()
 }
 

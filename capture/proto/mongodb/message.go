@@ -62,6 +62,7 @@ func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	kind := r.U8()
 	switch kind {
 	case 0:
+		// Short reports whether a read went past the end.
 		return op, r.Rest(), "none", !r.Short()
 	case 1:
 		return op, nil, "snappy", false

@@ -123,6 +123,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return done, proto.Continue
 		}
 		p.parseMessage(c, dir, f)
+		// The message is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
@@ -136,6 +137,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 		h.op, body, compression, readable = decompress(body)
 	}
 	if dir == flow.ToServer {
+		// Cut reports whether the message was truncated to messageMax.
 		p.handleRequest(c, h, body, compression, readable, f.Cut())
 		return
 	}
