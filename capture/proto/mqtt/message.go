@@ -135,6 +135,7 @@ func (r *reader) varint() (n uint32) {
 
 // properties reads the properties of version 5; ok is false when they are malformed.
 func (r *reader) properties(list []Property) (all []Property, ok bool) {
+	// The properties have a length prefix. Short reports whether a read went past the end.
 	b := r.Bytes(int(r.varint()))
 	if r.Short() {
 		return list, false
@@ -197,6 +198,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 		}
 		readProperties()
 		m.PayloadBytes = int64(r.Len()) + missing
+		// Keep copies at most payloadLimit bytes.
 		m.Payload, _ = wire.Keep(r.Rest(), payloadLimit)
 	case Puback, Pubrec, Pubrel, Pubcomp:
 		m.ID = r.BE16()

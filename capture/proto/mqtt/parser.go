@@ -109,6 +109,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return done, proto.Continue
 		}
 		p.handlePacket(c, dir, f)
+		// The packet is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
@@ -179,6 +180,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 // begin starts an exchange with its first packet.
 func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transaction {
 	t := &Transaction{Version: p.version}
+	// The whole exchange is reported in the direction of its first packet.
 	t.OneSide = true
 	t.Only = dir
 	t.add(m)
