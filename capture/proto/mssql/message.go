@@ -119,6 +119,7 @@ func parseLogin(b []byte) (l login7, ok bool) {
 		}
 		return string(utf16ToUTF8(b[from : from+min(n, 2*textMax)]))
 	}
+	// Each number is the position of that text's offset and length in the fixed part.
 	l.host = field(36)
 	l.user = field(40)
 	l.program = field(48)
@@ -147,6 +148,7 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 // parseRPC parses an RPC request, and returns the procedure's name and its SQL statement, if any.
 func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
+	// A name length of 0xffff means that the ID of a well-known procedure follows.
 	if n := r.LE16(); n == null16 {
 		id := r.LE16()
 		procedure = procedures[id]

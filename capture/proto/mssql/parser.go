@@ -38,6 +38,7 @@ func New(bool) proto.Parser {
 		tds72: true,
 		frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 			n := packetSize(dir, b)
+			// After a gap, resume only at a complete TDS packet that begins a message. b[6] is the packet number.
 			return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
 		}},
 	}
@@ -210,6 +211,7 @@ func (p *Parser) begin(c *proto.Context) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
+		// Over marks both sides as complete. Touch has the inspectors look at a side again.
 		t.Over = true
 		p.current = nil
 		t.Touch(flow.ToServer)
@@ -343,6 +345,7 @@ func (p *Parser) handleServerMessage(c *proto.Context, msg *messageBuffer) {
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	p.frames.Gap(dir, rest, n)
 	p.buffers[dir] = messageBuffer{}
+	// Drop input until the start of a message is found.
 	p.frames.Lose(dir)
 	p.finish()
 	return proto.Continue

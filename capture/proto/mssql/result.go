@@ -137,6 +137,7 @@ func (re *result) parseFinalDone(b []byte) {
 	if !re.tds72 {
 		n = doneBytesPre72
 	}
+	// The three DONE tokens have the highest token values.
 	if len(b) < n || b[len(b)-n] < tokDone {
 		return
 	}
