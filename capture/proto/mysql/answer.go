@@ -31,6 +31,7 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	switch p.phase {
 	case expectGreeting:
 		return p.handleGreeting(c, body)
+	// expectResponse is the phase that waits for the client's handshake response.
 	case expectResponse, authenticating:
 		return p.handleAuthResult(body)
 	}
@@ -219,6 +220,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 // applyUse sets the current database from a USE statement.
 func (p *Parser) applyUse(t *Transaction) {
 	name := make([]byte, 0, 64)
+	// Skip the word USE, and drop spaces, backquotes and semicolons.
 	for _, c := range t.Statement[3:] {
 		if c > ' ' && c != '`' && c != ';' && len(name) < 64 {
 			name = append(name, c)

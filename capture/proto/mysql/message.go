@@ -238,6 +238,7 @@ func statementText(b []byte, attributes bool) []byte {
 	if n == 0 {
 		return r.Rest()
 	}
+	// The attributes are a null bitmap, a flag that must be 1, the type and name of each, and then the values.
 	nulls := r.Bytes(int(n+7) / 8)
 	if r.U8() != 1 {
 		return b

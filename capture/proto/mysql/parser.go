@@ -154,6 +154,7 @@ func (p *Parser) begin(c *proto.Context, command uint8) *Transaction {
 
 func (p *Parser) finish(t *Transaction) {
 	t.Requested = true
+	// Over marks both sides as complete. Touch has the inspectors look at a side again.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
@@ -217,6 +218,7 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	t.Requested = true
 	switch code {
 	case comQuery:
+		// Keep copies at most packetMax bytes.
 		t.Text, _ = wire.Keep(statementText(rest, p.caps&capQueryAttributes != 0), packetMax)
 		t.SetStatement(t.Text)
 	case comStmtPrepare:
@@ -248,6 +250,7 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	}
 	t.Touch(flow.ToServer)
 	switch code {
+	// The server does not answer these commands.
 	case comQuit, comStmtClose, comStmtLongData:
 		p.finish(t)
 		return
@@ -265,6 +268,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	if p.phase != commandPhase {
 		return proto.Fail
 	}
+	// frames.Gap reports whether the start of the next message is still known. Lose drops input until one is found.
 	if !p.frames.Gap(dir, rest, n) || dir == flow.ToClient {
 		for _, t := range p.waiting { // responses can no longer be matched to commands
 			p.finish(t)
