@@ -235,6 +235,7 @@ func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int
 		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
 			continue
 		}
+		// Resume at an NFS call, or at a reply to a pending call.
 		if isCall(m) ||
 			dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply &&
 				p.findCall(binary.BigEndian.Uint32(m)) != nil {
@@ -245,6 +246,7 @@ func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int
 			return at
 		}
 	}
+	// Keep the last bytes, which are too few to test but may begin a record.
 	return max(0, len(b)-(markBytes+23))
 }
 
@@ -288,6 +290,7 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	state := &p.dirs[dir]
+	// If the unconsumed input begins with a record mark, the gap may lie within that record.
 	if state.remaining == 0 && !state.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
 		state.remaining = int(mark &^ lastFragmentBit)

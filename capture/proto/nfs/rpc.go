@@ -56,6 +56,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	c.Frames.Mark("rpc.creds", r.b, credsStart, r.pos-credsStart)
 	r.skip(4) // flavour of the verifier
 	r.opaque(credsMax)
+	// Ignore an unknown version and a retransmitted call, and report a malformed one.
 	if r.failed || rpc.version < 2 || rpc.version > 4 || p.findCall(xid) != nil {
 		if r.failed {
 			c.Malformed++
@@ -216,6 +217,7 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 			break
 		}
 	}
+	// An accepted reply has a verifier before its RPC status. The NFS status follows later.
 	denied := r.u32() != 0
 	status := uint32(0)
 	if !denied {
@@ -293,6 +295,7 @@ func (p *Parser) handleReadData(
 	}
 	xfer := p.transferFor(c, rpc, flow.ToClient, from.handle, operation)
 	complete := p.writeFileData(flow.ToClient, xfer, r, from.offset, at, n)
+	// Close the file at its end, once every byte up to there has arrived.
 	if eof && complete && xfer.assembler.Next >= from.offset+uint64(n) {
 		p.closeTransfer(from.handle, flow.ToClient)
 	}
