@@ -172,6 +172,7 @@ func (p *Parser) finish(t *Transaction) {
 	if t.DataRows > 0 && !t.HasRows {
 		t.AddRows(t.DataRows)
 	}
+	// Over marks both sides as complete. Touch has the inspectors look at a side again.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
@@ -201,6 +202,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	switch b[0] {
 	case 'Q':
 		t := p.begin(c, Query, "")
+		// Keep copies at most messageMax bytes.
 		t.Text, _ = wire.Keep(cutNUL(r.Rest()), messageMax)
 		t.SetStatement(t.Text)
 		p.addPending(pendingRequest{t, 'Q'})
@@ -355,6 +357,7 @@ func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+	// If the start of the next message is lost, responses can no longer be matched to requests.
 	if !p.frames.Gap(dir, rest, n) {
 		p.finish(p.login)
 		p.finish(p.encryption)
