@@ -56,8 +56,8 @@ type File struct {
 // New returns a File that writes to f and counts its queued bytes in pool.
 func New(f *file.File, pool *Pool) *File { return &File{F: f, pool: pool} }
 
-// Fresh reports whether no data has arrived yet.
-func (f *File) Fresh() bool { return f.F.Size == 0 && f.Next == 0 && len(f.queue) == 0 }
+// IsEmpty reports whether no data has arrived yet.
+func (f *File) IsEmpty() bool { return f.F.Size == 0 && f.Next == 0 && len(f.queue) == 0 }
 
 // Begin starts a piece of n bytes at offset. The caller passes its bytes with Write and Lost, and then calls Finish.
 func (f *File) Begin(offset uint64, n int) (note Note) {

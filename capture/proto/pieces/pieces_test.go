@@ -21,7 +21,7 @@ func put(w *File, offset uint64, data string) Note {
 func TestOrder(t *testing.T) {
 	var pool Pool
 	w := New(file.New(nil, flow.ToServer, nil), &pool)
-	if put(w, 10, "klmno") != Fine || put(w, 5, "fghij") != Fine || w.Fresh() {
+	if put(w, 10, "klmno") != Fine || put(w, 5, "fghij") != Fine || w.IsEmpty() {
 		t.Error("early pieces are not fine")
 	}
 	if pool.Used != 10 || len(w.F.Data) != 0 {

@@ -219,7 +219,7 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 	if p.maxRead > 0 && n > int(p.maxRead) || n > maxIOBytes {
 		transfer.tx.Anomaly("read_response_too_large")
 	}
-	if transfer.file.Fresh() {
+	if transfer.file.IsEmpty() {
 		transfer.tx.progress[flow.ToServer] = Done // later requests add nothing to the first
 	}
 	transfer.beginPiece(r.offset, n)
