@@ -83,6 +83,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 		f.queue = append(f.queue, piece{offset: offset})
 		return Fine
 	}
+	// The queue is full, so give up on the missing bytes before this piece, and treat the piece as in order.
 	f.flushQueue(offset)
 	if offset > f.Next {
 		f.F.Gap(int64(offset - f.Next))
