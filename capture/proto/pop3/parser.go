@@ -14,14 +14,14 @@ import (
 const (
 	lineBytesMax = 4096
 	// RFC 2449 4 allows 255 bytes for a command and 512 for a response, including the line end.
-	requestAllowed  = 255
-	responseAllowed = 512
-	argsMax         = 16
-	dataLinesMax    = 256
-	dataBytesMax    = 16 << 10
-	waitingMax      = 128
-	userNameMax     = 256
-	mailPieceMax    = 8 << 10
+	rfcRequestBytesMax  = 255
+	rfcResponseBytesMax = 512
+	argsMax             = 16
+	dataLinesMax        = 256
+	dataBytesMax        = 16 << 10
+	waitingMax          = 128
+	userNameMax         = 256
+	mailPieceMax        = 8 << 10
 )
 
 // Parser reads one flow. It implements proto.Parser.
@@ -144,7 +144,7 @@ func (p *Parser) handleCommand(l line.Line) {
 	case len(t.Args) < minArgs || len(t.Args) > maxArgs:
 		t.Anomaly("incorrect_argument_count")
 	}
-	if len(l.Text) > requestAllowed || l.Cut {
+	if len(l.Text) > rfcRequestBytesMax || l.Cut {
 		t.Anomaly("request_too_long")
 	}
 	switch name {
@@ -232,7 +232,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 		}
 		return proto.Continue
 	}
-	if len(b) > responseAllowed {
+	if len(b) > rfcResponseBytesMax {
 		t.Anomaly("response_too_long")
 	}
 	word, rest := line.Word(b)
@@ -241,7 +241,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 		return proto.Continue
 	case len(word) > 1 && (word[0] == '+' || word[0] == '-'):
 		t.Status = line.Fold(word[1:], 16)
-		t.Header, _ = line.Clip(rest, responseAllowed)
+		t.Header, _ = line.Clip(rest, rfcResponseBytesMax)
 	}
 	if len(t.Status) == 0 {
 		p.c.Malformed++
