@@ -84,9 +84,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
+		// Skip the remainder of a line that was truncated.
 		if l.Rest {
 			continue
 		}
+		// A message is complete, so ask for the rules to be matched against the stream up to here.
 		c.Flush[dir] = true
 		if dir == flow.ToServer {
 			p.handleCommand(l)
@@ -164,6 +166,7 @@ func (p *Parser) handleCommand(l line.Line) {
 	}
 	t.multiline = t.multiline || name == "AUTH" && len(t.Args) == 0
 	t.User = p.user
+	// Commanded means that the command was read or, on the server's side, that its response has begun.
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
 	p.last = t
@@ -331,6 +334,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		p.atLineStart = true
 		return proto.Continue
 	}
+	// The start of the current line is missing, so skip to the next line.
 	p.lines[dir].Lose()
 	if dir == flow.ToClient { // responses can no longer be matched to commands
 		for _, t := range p.waiting {
