@@ -15,12 +15,12 @@ import (
 
 // Driver feeds one parser.
 type Driver struct {
-	Parser  proto.Parser
-	Flow    flow.Flow
-	Live    proto.Live
-	Verdict proto.Verdict
-	rest    [2][]byte
-	ctx     proto.Context
+	Parser     proto.Parser
+	Flow       flow.Flow
+	Live       proto.Live
+	Verdict    proto.Verdict
+	unconsumed [2][]byte
+	ctx        proto.Context
 }
 
 // New returns a driver of a parser.
@@ -35,36 +35,36 @@ func (d *Driver) Feed(dir flow.Direction, b []byte) {
 	if d.Verdict != proto.Continue {
 		return
 	}
-	d.rest[dir] = append(d.rest[dir], b...)
-	if len(d.rest[dir]) == 0 {
+	d.unconsumed[dir] = append(d.unconsumed[dir], b...)
+	if len(d.unconsumed[dir]) == 0 {
 		return
 	}
-	n, v := d.Parser.Data(&d.ctx, dir, d.rest[dir])
-	if n < 0 || n > len(d.rest[dir]) {
-		panic(fmt.Sprintf("parser consumed %d of %d bytes", n, len(d.rest[dir])))
+	n, v := d.Parser.Data(&d.ctx, dir, d.unconsumed[dir])
+	if n < 0 || n > len(d.unconsumed[dir]) {
+		panic(fmt.Sprintf("parser consumed %d of %d bytes", n, len(d.unconsumed[dir])))
 	}
-	d.rest[dir] = append([]byte(nil), d.rest[dir][n:]...)
+	d.unconsumed[dir] = append([]byte(nil), d.unconsumed[dir][n:]...)
 	d.Verdict = v
 }
 
 // Gap reports n missing bytes of one direction to the parser.
 func (d *Driver) Gap(dir flow.Direction, n int64) {
 	if d.Verdict == proto.Continue {
-		d.Verdict = d.Parser.Gap(&d.ctx, dir, d.rest[dir], n)
-		d.rest[dir] = nil
+		d.Verdict = d.Parser.Gap(&d.ctx, dir, d.unconsumed[dir], n)
+		d.unconsumed[dir] = nil
 	}
 }
 
 // End ends both directions, the client's first.
 func (d *Driver) End() {
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		d.Parser.End(&d.ctx, dir, d.rest[dir])
-		d.rest[dir] = nil
+		d.Parser.End(&d.ctx, dir, d.unconsumed[dir])
+		d.unconsumed[dir] = nil
 	}
 }
 
 // Rest returns the bytes of one direction that the parser has not consumed.
-func (d *Driver) Rest(dir flow.Direction) []byte { return d.rest[dir] }
+func (d *Driver) Rest(dir flow.Direction) []byte { return d.unconsumed[dir] }
 
 // JSON returns the events of all transactions, one per line, without time and ID.
 func (d *Driver) JSON() string {
