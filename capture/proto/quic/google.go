@@ -39,7 +39,7 @@ func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 	if at > len(b) {
 		return header{version: version}, false
 	}
-	return header{version: version, id: b[6:idEnd], pnOffset: at}, true
+	return header{version: version, destID: b[6:idEnd], pnOffset: at}, true
 }
 
 // parseGoogleQUIC parses the client hello (CHLO) in a packet: a table of four-byte tags, each with the end offset of

@@ -44,10 +44,10 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // directionState reassembles the hello of one direction.
 type directionState struct {
-	hello         []byte     // the contiguous prefix received so far
-	fragments     []fragment // out-of-order data after that prefix
-	fragmentBytes int        // total size of fragments
-	done          bool
+	hello       []byte     // the contiguous prefix received so far
+	fragments   []fragment // out-of-order data after that prefix
+	queuedBytes int        // total size of fragments
+	done        bool
 }
 
 // fragment is a part of a hello that arrived out of order.
@@ -90,7 +90,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 type header struct {
 	version  uint32
 	kind     uint8 // packet type, in the numbering of version 1
-	id       []byte
+	destID   []byte
 	pnOffset int // offset of the packet number
 	end      int // end of the packet; 0 if the header has no length
 }
@@ -114,11 +114,11 @@ func readHeader(b []byte) (h header, ok bool) {
 	destIDLen := int(b[5])
 	if destIDLen > connIDMax || len(b) < 7+destIDLen {
 		if h.version>>24 == 'Q' && len(b) > 14 { // one byte holds both lengths
-			return header{version: h.version, id: b[6:14], pnOffset: 14}, true
+			return header{version: h.version, destID: b[6:14], pnOffset: 14}, true
 		}
 		return h, false
 	}
-	h.id = b[6 : 6+destIDLen]
+	h.destID = b[6 : 6+destIDLen]
 	at := 6 + destIDLen
 	srcIDLen := int(b[at])
 	if srcIDLen > connIDMax || len(b) < at+1+srcIDLen {
@@ -137,18 +137,18 @@ func readHeader(b []byte) (h header, ok bool) {
 		return h, true
 	}
 	if h.kind == typeInitial {
-		token, varintLen := readVarint(b[at:])
-		if varintLen == 0 || token > uint64(len(b)-at-varintLen) {
+		tokenLen, varintLen := readVarint(b[at:])
+		if varintLen == 0 || tokenLen > uint64(len(b)-at-varintLen) {
 			return h, false
 		}
-		at += varintLen + int(token)
+		at += varintLen + int(tokenLen)
 	}
-	length, k := readVarint(b[at:])
-	if k == 0 || length > uint64(len(b)-at-k) {
+	length, lengthSize := readVarint(b[at:])
+	if lengthSize == 0 || length > uint64(len(b)-at-lengthSize) {
 		return h, false
 	}
-	h.pnOffset = at + k
-	h.end = at + k + int(length)
+	h.pnOffset = at + lengthSize
+	h.end = at + lengthSize + int(length)
 	return h, true
 }
 
@@ -232,7 +232,7 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 	if dir == flow.ToClient {
 		return nil, false
 	}
-	k, ok := initialKeys(h.version, h.id)
+	k, ok := initialKeys(h.version, h.destID)
 	if !ok {
 		return nil, false
 	}
@@ -347,9 +347,9 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 // add inserts b into the hello at the given offset.
 func (s *directionState) add(at int, b []byte) {
 	if at > len(s.hello) {
-		if len(s.fragments) < fragmentsMax && s.fragmentBytes+len(b) <= helloMax {
+		if len(s.fragments) < fragmentsMax && s.queuedBytes+len(b) <= helloMax {
 			s.fragments = append(s.fragments, fragment{at, append([]byte(nil), b...)})
-			s.fragmentBytes += len(b)
+			s.queuedBytes += len(b)
 		}
 		return
 	}
@@ -357,7 +357,7 @@ func (s *directionState) add(at int, b []byte) {
 		s.hello = append(s.hello, b[len(s.hello)-at:]...)
 	}
 	for range len(s.fragments) { // each pass may make another fragment contiguous
-		moved := false
+		merged := false
 		for i, q := range s.fragments {
 			if q.offset > len(s.hello) || q.b == nil {
 				continue
@@ -366,9 +366,9 @@ func (s *directionState) add(at int, b []byte) {
 				s.hello = append(s.hello, q.b[len(s.hello)-q.offset:]...)
 			}
 			s.fragments[i].b = nil
-			moved = true
+			merged = true
 		}
-		if !moved {
+		if !merged {
 			break
 		}
 	}
