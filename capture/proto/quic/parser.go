@@ -131,6 +131,7 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	h.kind = b[0] >> 4 & 3
 	if h.version == version2 {
+		// Version 2 numbers the packet types one higher, modulo four.
 		h.kind = (h.kind - 1) & 3
 	}
 	if h.kind == typeRetry {
@@ -312,6 +313,7 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 	if len(state.hello) < 4 {
 		return
 	}
+	// A TLS handshake message begins with a type byte and a 3-byte length.
 	n := int(state.hello[1])<<16 | int(state.hello[2])<<8 | int(state.hello[3])
 	if n > helloMax {
 		t.Anomaly("crypto_frag_too_long")
