@@ -56,6 +56,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToClient {
 		want = x224Confirm
 	}
+	// The TPKT length must be plausible, the X.224 length byte must cover the rest of the packet, and the PDU type must
+	// suit the direction.
 	if n < tpktBytes+x224FixedBytes || n > connectPDUMax || int(b[4]) != n-tpktBytes-1 || b[5]&0xf0 != want {
 		return proto.No
 	}
@@ -147,6 +149,7 @@ func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 		case t.Failure != 0:
 			t.advance(flow.ToServer, Done)
 			t.advance(flow.ToClient, Done)
+		// Every other security protocol continues with TLS.
 		case t.Selected != ProtocolRDP:
 			t.advance(flow.ToServer, Done)
 			t.advance(flow.ToClient, Done)
