@@ -124,29 +124,29 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 			out[i] = []byte("***")
 		}
 	}
-	is := func(i int, word string) bool { return i < len(words) && strings.EqualFold(string(words[i]), word) }
+	wordIs := func(i int, word string) bool { return i < len(words) && strings.EqualFold(string(words[i]), word) }
 	switch name {
 	case "AUTH":
 		// The password is the last word. A bare AUTH has none, so the index is moved out of range.
 		hide(len(words) - 1 + boolInt(len(words) == 1))
 	case "HELLO", "MIGRATE":
 		for i := range words {
-			if is(i, "AUTH2") || name == "HELLO" && is(i, "AUTH") {
+			if wordIs(i, "AUTH2") || name == "HELLO" && wordIs(i, "AUTH") {
 				hide(i + 2)
-			} else if is(i, "AUTH") {
+			} else if wordIs(i, "AUTH") {
 				hide(i + 1)
 			}
 		}
 	case "CONFIG":
 		for i := 2; i+1 < len(words); i += 2 {
-			if w := strings.ToLower(string(words[i])); is(1, "SET") &&
+			if w := strings.ToLower(string(words[i])); wordIs(1, "SET") &&
 				(strings.Contains(w, "pass") || w == "masterauth") {
 				hide(i + 1)
 			}
 		}
 	case "ACL":
 		for i := 3; i < len(words); i++ {
-			if is(1, "SETUSER") && len(words[i]) > 0 && strings.IndexByte("><#!", words[i][0]) >= 0 {
+			if wordIs(1, "SETUSER") && len(words[i]) > 0 && strings.IndexByte("><#!", words[i][0]) >= 0 {
 				out[i] = append(words[i][:1:1], "***"...)
 			}
 		}
