@@ -180,6 +180,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.Maybe
 	case len(line) < 2 || rest[0] != '$':
 		return proto.No
+	// A command from the supposed server means that the flow's direction was guessed wrongly.
 	case p.Dir == flow.ToClient && p.Port(6379) && p.ClientPort == 6379:
 		return proto.Reversed
 	case p.Dir == flow.ToClient:
@@ -209,6 +210,8 @@ func New(bool) proto.Parser {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.outOfSync[dir] {
+		// After a gap, drop data until it begins with a command or, while a command is pending, with the type byte of a
+		// reply.
 		if dir == flow.ToServer && b[0] != '*' ||
 			dir == flow.ToClient && (len(p.pending) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
 			return len(b), proto.Continue
@@ -350,6 +353,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	for i := range p.decoders {
 		p.decoders[i].reset()
 	}
+	// The replies are out of sync after any gap, and the commands only after a gap of their own.
 	p.outOfSync[flow.ToServer], p.outOfSync[flow.ToClient] = p.outOfSync[flow.ToServer] || dir == flow.ToServer, true
 	return proto.Continue
 }
