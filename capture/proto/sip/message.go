@@ -224,6 +224,7 @@ func (m *Message) extractSDP() {
 		if !ok || len(boundary) == 0 {
 			return
 		}
+		// Use the first part whose content type is SDP.
 		for rest := m.Body; ; {
 			_, after, found := bytes.Cut(rest, append([]byte("--"), boundary...))
 			if !found {
