@@ -48,7 +48,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	}
 	flags := le.Uint32(b[60:])
 	// field reads the string that a descriptor points to: a 2-byte length, a 2-byte maximum, and a 4-byte offset.
-	field := func(at int) []byte {
+	readField := func(at int) []byte {
 		size := int(le.Uint16(b[at:]))
 		offset := le.Uint32(b[at+4:])
 		if size == 0 {
@@ -61,7 +61,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return decodeString(b[offset:int(offset)+size], flags&ntlmUnicode != 0)
 	}
 	ok = true
-	n = &NTLM{Domain: field(28), User: field(36), Host: field(44)}
+	n = &NTLM{Domain: readField(28), User: readField(36), Host: readField(44)}
 	if flags&ntlmVersion != 0 && len(b) >= ntlmFixedBytes+8 {
 		v := b[ntlmFixedBytes:]
 		n.Version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +

@@ -9,13 +9,13 @@ import (
 
 // parseResponses1 parses the chained responses of an SMB 1 message.
 func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
-	found := false
+	matchedRequest := false
 	complete := walkChain(msg, hdr.command, func(blk block) bool {
 		r := p.findPending(1, hdr.id(), uint16(blk.command), false)
 		if r == nil {
 			return false
 		}
-		found = true
+		matchedRequest = true
 		if r.tx != nil {
 			r.tx.Status = hdr.status
 			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
@@ -31,7 +31,7 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 		p.completeResponse(r, coarseStatus1(hdr))
 		return true
 	})
-	if !complete && !found {
+	if !complete && !matchedRequest {
 		// An error response may be shorter than the corresponding success response.
 		if r := p.findPending(1, hdr.id(), uint16(hdr.command), false); r != nil && r.tx != nil {
 			r.tx.Status = hdr.status
@@ -170,12 +170,12 @@ func (p *Parser) parseOpenResponse1(r *request, blk block) {
 // parseReadResponse1 passes the data of a read response to its file or pipe.
 func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	var dataOffset, n int
-	switch w := blk.words; {
-	case blk.command == cmd1ReadAndX && len(w) >= 24:
-		n = int(le.Uint16(w[10:])) | int(le.Uint16(w[14:]))<<16
-		dataOffset = int(le.Uint16(w[12:]))
-	case blk.command == cmd1Read && len(w) >= 2:
-		n = int(le.Uint16(w))
+	switch transfer := blk.words; {
+	case blk.command == cmd1ReadAndX && len(transfer) >= 24:
+		n = int(le.Uint16(transfer[10:])) | int(le.Uint16(transfer[14:]))<<16
+		dataOffset = int(le.Uint16(transfer[12:]))
+	case blk.command == cmd1Read && len(transfer) >= 2:
+		n = int(le.Uint16(transfer))
 		dataOffset = blk.bytesOffset + 3
 	}
 	if r.handle == nil || n == 0 {

@@ -64,22 +64,22 @@ func readHeader2(b []byte) header2 {
 
 // parseMessage2 reads one message of SMB 2.
 func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.sides[dir]
-	if h.left < header2Bytes {
-		if h.atFirstMessage {
+	side := &p.sides[dir]
+	if side.left < header2Bytes {
+		if side.atFirstMessage {
 			c.Malformed++
 			p.reportMalformed(c, dir)
 		}
-		h.skip(h.left)
-		return h.consumeBulk(b)
+		side.skip(side.left)
+		return side.consumeBulk(b)
 	}
 	if len(b) < header2Bytes {
 		return 0
 	}
 	hdr := readHeader2(b)
-	size := h.left
+	size := side.left
 	// In a compound, several messages share one record, and next is the offset of the following one.
-	if hdr.next >= header2Bytes && int64(hdr.next) <= int64(h.left) {
+	if hdr.next >= header2Bytes && int64(hdr.next) <= int64(side.left) {
 		size = int(hdr.next)
 	} else if hdr.next != 0 && len(b) >= min(size, maxBufferedBytes) {
 		p.reportAnomaly(c, dir, "record_overflow")
@@ -91,14 +91,14 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 		if len(b) < write2Bytes {
 			return 0
 		}
-		if n := p.streamWrite(c, h, &hdr, b, size); n > 0 {
+		if n := p.streamWrite(c, side, &hdr, b, size); n > 0 {
 			return n
 		}
 	case dir == flow.ToClient && response && hdr.command == cmd2Read && size >= read2Bytes+minStreamedBytes:
 		if len(b) < read2Bytes {
 			return 0
 		}
-		if n := p.streamRead(c, h, &hdr, b, size); n > 0 {
+		if n := p.streamRead(c, side, &hdr, b, size); n > 0 {
 			return n
 		}
 	}
@@ -106,7 +106,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	if len(b) < buffered {
 		return 0
 	}
-	if h.atFirstMessage {
+	if side.atFirstMessage {
 		p.last = nil
 	}
 	msg := b[:buffered]
@@ -120,16 +120,16 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	}
 	// Skip the part of the message that was too long to buffer.
 	if buffered < size {
-		h.left -= buffered
-		h.atFirstMessage = false
-		h.inBulk = true
-		h.pad = 0
-		h.data = 0
-		h.tail = size - buffered
-		h.transfer = nil
+		side.left -= buffered
+		side.atFirstMessage = false
+		side.inBulk = true
+		side.pad = 0
+		side.data = 0
+		side.tail = size - buffered
+		side.transfer = nil
 		return buffered
 	}
-	return h.consume(size)
+	return side.consume(size)
 }
 
 // reportWrongDirection raises an anomaly for a message whose response flag contradicts its direction.

@@ -247,9 +247,9 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 		}
 	}
 	var last *Transaction
-	ok := h.rpc.Feed(dir, b, func(call *dcerpc.Call, dir flow.Direction, fresh bool) {
+	ok := h.rpc.Feed(dir, b, func(call *dcerpc.Call, dir flow.Direction, isNewCall bool) {
 		t, _ := call.Owner.(*Transaction)
-		if fresh || t == nil {
+		if isNewCall || t == nil {
 			if r.tx != nil && r.tx.call == nil && r.command == cmd2Ioctl && r.version == 2 {
 				t = r.tx // the command that carries it
 			} else {

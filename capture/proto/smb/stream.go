@@ -41,24 +41,24 @@ var Frames = []string{
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
+	side := &p.sides[dir]
 	done := 0
 	for done < len(b) {
 		n := 0
 		switch rest := b[done:]; {
-		case h.inBulk:
-			n = h.consumeBulk(rest)
-		case h.left > 0:
+		case side.inBulk:
+			n = side.consumeBulk(rest)
+		case side.left > 0:
 			n = p.parseMessage(c, dir, rest)
-		case h.needsResync:
-			n = h.resync(rest)
-			if n == 0 && h.needsResync {
+		case side.needsResync:
+			n = side.resync(rest)
+			if n == 0 && side.needsResync {
 				return done, proto.Continue
 			}
 			done += n
 			continue
 		default:
-			n = p.parseSessionHeader(c, h, rest)
+			n = p.parseSessionHeader(c, side, rest)
 		}
 		if n == 0 {
 			break
@@ -122,27 +122,27 @@ func (s *sideState) resync(b []byte) int {
 
 // parseMessage reads one message of the record; 0 means that more bytes are needed.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.sides[dir]
-	if len(b) < min(4, h.left) {
+	side := &p.sides[dir]
+	if len(b) < min(4, side.left) {
 		return 0
 	}
-	if h.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
-		if h.atFirstMessage { // between messages of a compound there may be anything
+	if side.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
+		if side.atFirstMessage { // between messages of a compound there may be anything
 			c.Malformed++
 			p.reportMalformed(c, dir)
 		}
-		h.skip(h.left)
-		return h.consumeBulk(b)
+		side.skip(side.left)
+		return side.consumeBulk(b)
 	}
 	switch b[0] {
 	case 0xfe:
 		return p.parseMessage2(c, dir, b)
 	case 0xff:
-		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, h.left)
+		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, side.left)
 		return p.parseMessage1(c, dir, b)
 	// An encrypted message. 0xfc is a compressed one.
 	case 0xfd:
-		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, h.left)
+		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, side.left)
 		p.reportOpaque(c, dir, true)
 	case 0xfc:
 		p.reportOpaque(c, dir, false)
@@ -150,8 +150,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		c.Malformed++
 		p.reportMalformed(c, dir)
 	}
-	h.skip(h.left)
-	return h.consumeBulk(b)
+	side.skip(side.left)
+	return side.consumeBulk(b)
 }
 
 // consume ends a message of n bytes, and returns n.
@@ -233,44 +233,44 @@ func (s *sideState) finishPieceIfDone() {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.sides[dir]
-	if !h.inBulk && h.left == 0 && !h.needsResync && len(rest) >= nbssBytes {
-		p.parseSessionHeader(c, h, rest)
+	side := &p.sides[dir]
+	if !side.inBulk && side.left == 0 && !side.needsResync && len(rest) >= nbssBytes {
+		p.parseSessionHeader(c, side, rest)
 		rest = rest[nbssBytes:]
 	}
 	missing := int64(len(rest)) + n
-	if h.left == 0 || missing > int64(h.left) { // the next bytes start in the middle of a record
-		if h.inBulk && h.transfer != nil {
-			h.transfer.markLost(h.data)
-			h.transfer.finishPiece()
+	if side.left == 0 || missing > int64(side.left) { // the next bytes start in the middle of a record
+		if side.inBulk && side.transfer != nil {
+			side.transfer.markLost(side.data)
+			side.transfer.finishPiece()
 		}
-		*h = sideState{needsResync: true}
+		*side = sideState{needsResync: true}
 		p.dropRPCFragments(dir)
 		return proto.Continue
 	}
 	// The gap lies inside the current record. Deduct it from the padding, the data and the tail, in that order.
 	toSkip := int(missing)
-	if !h.inBulk {
-		h.skip(h.left)
+	if !side.inBulk {
+		side.skip(side.left)
 	}
-	k := min(h.pad, toSkip)
-	h.pad = h.pad - k
+	k := min(side.pad, toSkip)
+	side.pad = side.pad - k
 	toSkip = toSkip - k
-	h.left = h.left - k
-	k = min(h.data, toSkip)
+	side.left = side.left - k
+	k = min(side.data, toSkip)
 	if k > 0 {
-		if h.transfer != nil {
-			h.transfer.markLost(k)
+		if side.transfer != nil {
+			side.transfer.markLost(k)
 		}
-		h.data = h.data - k
+		side.data = side.data - k
 		toSkip = toSkip - k
-		h.left = h.left - k
-		h.finishPieceIfDone()
+		side.left = side.left - k
+		side.finishPieceIfDone()
 	}
-	k = min(h.tail, toSkip)
-	h.tail = h.tail - k
-	h.left = h.left - k
-	h.inBulk = h.pad+h.data+h.tail > 0
+	k = min(side.tail, toSkip)
+	side.tail = side.tail - k
+	side.left = side.left - k
+	side.inBulk = side.pad+side.data+side.tail > 0
 	p.dropRPCFragments(dir)
 	return proto.Continue
 }
@@ -286,11 +286,11 @@ func (p *Parser) dropRPCFragments(dir flow.Direction) {
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	h := &p.sides[dir]
-	if h.inBulk && h.transfer != nil {
-		h.transfer.markLost(h.data)
-		h.transfer.finishPiece()
-		h.transfer = nil
+	side := &p.sides[dir]
+	if side.inBulk && side.transfer != nil {
+		side.transfer.markLost(side.data)
+		side.transfer.finishPiece()
+		side.transfer = nil
 	}
 	for _, r := range p.pending {
 		if r.handle != nil && !r.handle.hasID {
