@@ -47,7 +47,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return nil, kind, false
 	}
 	flags := le.Uint32(b[60:])
-	// field reads the string that a descriptor points to: a 2-byte length, a 2-byte maximum, and a 4-byte offset.
+	// readField reads the string that a descriptor points to: a 2-byte length, a 2-byte maximum, and a 4-byte offset.
 	readField := func(at int) []byte {
 		size := int(le.Uint16(b[at:]))
 		offset := le.Uint32(b[at+4:])

@@ -50,6 +50,7 @@ func (t *Transaction) Event(e *event.Event) {
 
 func (t *Transaction) addStatusFields(e *event.Event) {
 	if t.DOSStatus {
+		// A DOS status has the error class in its low byte and the code in its upper 16 bits.
 		class, code := t.Status&0xff, t.Status>>16
 		e.Str(event.SMBStatus, strconv.Itoa(int(code)))
 		e.Str(event.SMBStatusCode, fmt.Sprintf("0x%02x%02x", class, code))

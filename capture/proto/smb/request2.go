@@ -33,6 +33,7 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		return
 	}
 	switch hdr.command {
+	// These get no transaction. The handle of a query is remembered for the later commands of its compound.
 	case cmd2Cancel, cmd2QueryInfo:
 		if hdr.command == cmd2QueryInfo {
 			r.handle = p.requestHandle(r, hdr, body[24:40])
@@ -95,6 +96,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 		}
 	case cmd2Create:
 		t.Name = decodeString(clampedSlice(b, int(le.Uint16(body[44:])), int(le.Uint16(body[46:]))), true)
+		// Access holds the create options.
 		t.Access = le.Uint32(body[40:])
 		t.Disposition = le.Uint32(body[36:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
@@ -120,6 +122,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 
 // recordNegotiation records a client's negotiation. A second one for the same version is an anomaly.
 func (p *Parser) recordNegotiation(t *Transaction, version uint8) {
+	// The version numbers 1 and 2 also serve as bits.
 	if p.negotiated&version != 0 {
 		t.Anomaly("duplicate_negotiate")
 	}

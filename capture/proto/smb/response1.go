@@ -11,6 +11,7 @@ import (
 func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 	matchedRequest := false
 	complete := walkChain(msg, hdr.command, func(blk block) bool {
+		// Find the SMB 1 request, and remove it from the pending list.
 		r := p.findPending(1, hdr.id(), uint16(blk.command), false)
 		if r == nil {
 			return false

@@ -17,6 +17,8 @@ func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusB
 // parseResponse2 parses an SMB 2 response. Field offsets in this file are those of the response structures in [MS-SMB2]
 // 2.2.
 func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
+	// An interim response leaves its request in the pending list, which is what the last argument of findPending
+	// selects.
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
 		if r := p.findPending(2, hdr.id, hdr.command, true); r != nil && r.tx != nil && !r.tx.Answered {
 			r.tx.Status = hdr.status

@@ -327,6 +327,7 @@ func (p *Parser) newHandle1(r *request) {
 
 // handleID1 converts an SMB 1 file ID to a 16-byte handle ID.
 func handleID1(words []byte) (id [16]byte) {
+	// The 2-byte file ID goes first, and the last byte is set to 1.
 	id[0], id[1], id[15] = words[0], words[1], 1
 	return id
 }
@@ -384,6 +385,7 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
 	data := clampedSlice(msg, dataOffset, n)
+	// A handle whose open was not seen may be a pipe too.
 	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 			r.handle.pipe = true

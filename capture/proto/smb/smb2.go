@@ -160,6 +160,7 @@ func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b 
 	}
 	r := p.newRequest2(hdr)
 	file := p.requestHandle(r, hdr, b[80:96])
+	// Buffer a write to a pipe if the pipe carries DCE/RPC, or if the write is small enough to begin it.
 	if file == nil || file.pipe && (file.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}

@@ -145,6 +145,7 @@ func (p *Parser) addTree(session uint64, id uint32, name []byte, pipe bool) {
 	p.trees = append(p.trees, &tree{session: session, id: id, name: name, pipe: pipe})
 }
 
+// findTree returns the connected share with the given tree ID, or nil. SMB 1 passes 0 as the session.
 func (p *Parser) findTree(session uint64, id uint32) *tree {
 	for i := len(p.trees) - 1; i >= 0; i-- {
 		if t := p.trees[i]; t.session == session && t.id == id {

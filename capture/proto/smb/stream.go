@@ -135,6 +135,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return side.consumeBulk(b)
 	}
 	switch b[0] {
+	// The first byte selects the protocol: 0xfe is SMB 2, and 0xff is SMB 1.
 	case 0xfe:
 		return p.parseMessage2(c, dir, b)
 	case 0xff:
