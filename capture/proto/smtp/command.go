@@ -168,7 +168,7 @@ func (p *Parser) parseAuth(rest []byte) {
 
 // parseSASLResponse extracts the user name from the response to a challenge. Nothing else is kept.
 func (p *Parser) parseSASLResponse(b []byte) {
-	at := p.saslStep
+	step := p.saslStep
 	p.saslStep++
 	if p.user != nil || len(b) > credentialsMax {
 		return
@@ -184,7 +184,7 @@ func (p *Parser) parseSASLResponse(b []byte) {
 			name = parts[1]
 		}
 	case "LOGIN": // first the user, then the password
-		if at == 0 {
+		if step == 0 {
 			name = plain
 		}
 	case "CRAM-MD5": // user, space, digest (RFC 2195)
