@@ -12,6 +12,7 @@ import (
 // parseCommand parses one line from the client. Afterwards, p.tx is the line's transaction.
 func (p *Parser) parseCommand(b []byte) verb {
 	word, rest := line.Word(b)
+	// Fold converts the word to upper case, or returns nil if it is longer than the limit.
 	name := string(line.Fold(word, 16))
 	if p.mode == modeSASL {
 		if !isCommand(name, b) {

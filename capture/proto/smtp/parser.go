@@ -141,6 +141,8 @@ func (p *Parser) currentTx() *Transaction {
 // readCommandLine reads a command or an answer to a challenge.
 func (p *Parser) readCommandLine(b []byte) int {
 	l, n := p.lines[flow.ToServer].Next(b, lineBytesMax)
+	// A line that exceeds the limit arrives truncated, with Cut set. Its remainder arrives with Rest set, and is
+	// ignored.
 	if n == 0 || l.Rest {
 		return n
 	}

@@ -8,9 +8,12 @@ import (
 // readReplyLine reads a line of the server.
 func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	l, n := p.lines[flow.ToClient].Next(b, lineBytesMax)
+	// A line that exceeds the limit arrives truncated, with Cut set. Its remainder arrives with Rest set, and is
+	// ignored.
 	if n == 0 || l.Rest {
 		return n, proto.Continue
 	}
+	// Flush requests pattern matching of the raw stream up to here.
 	p.c.Flush[flow.ToClient] = true
 	t := p.replyTx()
 	p.c.Frames.Mark("response_line", b, 0, n)
