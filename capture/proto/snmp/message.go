@@ -101,6 +101,7 @@ func (m *Message) parse(b []byte) bool {
 	if err != nil {
 		return false
 	}
+	// Keep returns a copy that is truncated to the limit.
 	m.Community, _ = wire.Keep(c.Body, nameMax)
 	return m.parsePDU(&r)
 }
