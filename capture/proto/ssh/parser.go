@@ -24,8 +24,8 @@ const (
 	cookieBytes       = 16
 )
 
-// half is the parser's state for one direction.
-type half struct {
+// directionState is the parser's state for one direction.
+type directionState struct {
 	lines         line.Cutter
 	preambleLines int  // lines before the identification
 	preambleBytes int  // bytes of them
@@ -37,7 +37,7 @@ type half struct {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	tx   *Transaction
-	half [2]half
+	dirs [2]directionState
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -67,7 +67,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.tx = &Transaction{}
 		c.Begin(p.tx)
 	}
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	consumed := 0
 	for consumed < len(b) {
 		switch {
@@ -86,7 +86,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			n = p.readPacket(c, dir, b[consumed:])
 		}
 		consumed += n
-		if p.half[0].done && p.half[1].done {
+		if p.dirs[0].done && p.dirs[1].done {
 			c.Flush = [2]bool{true, true}
 			return consumed, proto.Sealed
 		}
@@ -99,7 +99,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // readIdentification reads the identification line, or a line before it.
 func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []byte) int {
-	h, t := &p.half[dir], p.tx
+	h, t := &p.dirs[dir], p.tx
 	l, n := h.lines.Next(b, bannerBytesMax)
 	if n == 0 || l.Rest {
 		return n
@@ -125,7 +125,7 @@ func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []by
 	t.advance(dir, BannerDone)
 	if t.Ident[dir].isSSH1() { // SSH 1 has another packet format, which the other side will use too
 		p.endSide(dir)
-		if p.half[dir.Other()].identified {
+		if p.dirs[dir.Other()].identified {
 			p.endSide(dir.Other())
 		}
 	}
@@ -134,7 +134,7 @@ func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []by
 
 // readPacket reads one binary packet (RFC 4253 6); zero means that more bytes are needed.
 func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int {
-	h, t := &p.half[dir], p.tx
+	h, t := &p.dirs[dir], p.tx
 	if h.lines.Pending() { // the end of an identification that was too long
 		_, n := h.lines.Next(b, bannerBytesMax)
 		return n
@@ -184,7 +184,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 
 // consumeSkipped consumes the available bytes of a skipped packet.
 func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	n := min(h.skip, len(b))
 	h.skip -= n
 	return n
@@ -192,7 +192,7 @@ func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
 
 // endSide stops parsing one side.
 func (p *Parser) endSide(dir flow.Direction) {
-	p.half[dir].done = true
+	p.dirs[dir].done = true
 	if p.tx != nil && p.tx.progress[dir] != Done {
 		p.tx.advance(dir, Done)
 	}
@@ -200,7 +200,7 @@ func (p *Parser) endSide(dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	// If the gap begins inside a packet whose header has arrived and whose content is not needed, parsing can resume
 	// after that packet.
 	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes && rest[5] != msgKexInit && rest[5] != msgNewKeys {
@@ -213,7 +213,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	}
 	h.skip = 0
 	p.endSide(dir)
-	if p.half[0].done && p.half[1].done {
+	if p.dirs[0].done && p.dirs[1].done {
 		return proto.Sealed
 	}
 	return proto.Continue
@@ -221,7 +221,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if p.tx != nil && !h.identified && !h.done && len(rest) > 4 && string(rest[:4]) == "SSH-" {
 		if !p.tx.Ident[dir].parse(rest) { // without its line end
 			p.tx.Anomaly("invalid_banner")
