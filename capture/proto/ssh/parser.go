@@ -88,6 +88,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		consumed += n
 		if p.dirs[0].done && p.dirs[1].done {
 			c.Flush = [2]bool{true, true}
+			// Sealed means that the rest of the flow is encrypted, and need not be inspected.
 			return consumed, proto.Sealed
 		}
 		if n == 0 {
@@ -101,6 +102,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []byte) int {
 	h, t := &p.dirs[dir], p.tx
 	l, n := h.lines.Next(b, bannerBytesMax)
+	// A line that exceeds the limit arrives truncated, with Cut set. Its remainder arrives with Rest set, and is
+	// ignored.
 	if n == 0 || l.Rest {
 		return n
 	}
@@ -169,6 +172,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 		return p.consumeSkipped(dir, b)
 	case len(b) < size:
 		return 0
+	// Only a side's first KEXINIT message, its offer of algorithms, is parsed.
 	case kind != msgKexInit || t.Offer[dir].Seen:
 		t.Touch(dir)
 		return size
