@@ -108,6 +108,7 @@ type Variable struct{ Name, Value []byte }
 
 // parseEnviron parses an IS or INFO message of RFC 1572, or of RFC 1408, which has the same codes.
 func parseEnviron(b []byte) []Variable {
+	// The first byte is 0 for IS and 2 for INFO.
 	if len(b) == 0 || b[0] != 0 && b[0] != 2 {
 		return nil
 	}

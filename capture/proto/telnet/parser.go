@@ -72,6 +72,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if negotiates(b) && (p.Port(23) || len(b) >= 6 && b[1] != sb && negotiates(b[3:])) {
 			return proto.Yes
 		}
+		// There are too few bytes to decide.
 		if len(b) < 6 && (len(b) < 3 || negotiates(b)) {
 			return proto.Maybe
 		}
@@ -84,6 +85,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.Yes
 	}
 	for _, c := range b {
+		// Text that a terminal could display may still be followed by a prompt. Any other byte rules Telnet out.
 		if (c < ' ' || c > '~') && c != '\r' && c != '\n' && c != '\t' && c != 0x1b && c != 0 && c != '\a' {
 			return proto.No
 		}
