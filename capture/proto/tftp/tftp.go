@@ -123,6 +123,8 @@ func (t *Transaction) parseRequest(b []byte) bool {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	var t Transaction
+	// Accept a datagram of plausible size that is a valid read or write request. If it travels toward the supposed
+	// client, the flow's direction is reversed.
 	if p.Datagram && len(p.Data) >= 9 && len(p.Data) <= 2*textMax && p.Data[0] == 0 && p.Data[1] >= OpRead &&
 		p.Data[1] <= OpWrite && t.parseRequest(p.Data) {
 		if p.Dir == flow.ToClient {
