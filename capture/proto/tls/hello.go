@@ -118,11 +118,11 @@ func (h *ClientHello) parseServerName(r *reader) {
 	h.sawSNI = true
 	list := reader{r.bytes(r.u16()), r.ok}
 	for list.ok && len(list.b) > 0 {
-		t := list.u8()
+		nameType := list.u8()
 		name := list.bytes(list.u16())
 		switch {
 		case !list.ok:
-		case t != 0:
+		case nameType != 0:
 			h.addAnomaly("invalid_sni_type")
 		case h.SNI == nil:
 			h.SNI = bytes.Clone(name)
@@ -219,7 +219,7 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	if b[2] != msgClientHello || n < 9 {
 		p.tx.Anomaly("invalid_sslv2_header")
 		p.tx.Touch(dir)
-		p.end(dir)
+		p.endSide(dir)
 		return 0, proto.Fail
 	}
 	if len(b) < 2+n {

@@ -107,7 +107,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, v
 		}
 		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
-			p.finish(c)
+			p.flushAndRelease(c)
 			verdict = proto.Sealed
 			if c.Frames == nil {
 				break
@@ -148,7 +148,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	if malformed {
 		p.tx.Anomaly("invalid_ssl_record")
 		p.tx.Touch(dir)
-		p.end(dir)
+		p.endSide(dir)
 		return 0, proto.Fail
 	}
 	side.sawRecord = true
@@ -336,12 +336,12 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 	t.advance(dir, EncryptedPhase)
 }
 
-func (p *Parser) finish(c *proto.Context) {
+func (p *Parser) flushAndRelease(c *proto.Context) {
 	c.Flush = [2]bool{true, true}
 	p.dirs[0].message, p.dirs[1].message = nil, nil
 }
 
-func (p *Parser) end(dir flow.Direction) {
+func (p *Parser) endSide(dir flow.Direction) {
 	if p.tx != nil && p.tx.progress[dir] != EncryptedPhase {
 		p.tx.advance(dir, EncryptedPhase)
 	}
@@ -361,7 +361,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 }
 
 // End implements proto.Parser.
-func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) { p.end(dir) }
+func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) { p.endSide(dir) }
 
 // advance raises a side's progress and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
