@@ -119,6 +119,7 @@ func (c *Certificate) parse() {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_serial")
 		return
 	}
+	// The serial number is written in upper case, unlike the fingerprint.
 	c.Serial = colonHex(e.body, true)
 	if !readSequence() {
 		return
@@ -364,6 +365,7 @@ func derString(e element) string {
 func derTime(e element) time.Time {
 	text := strings.TrimSuffix(string(e.body), "Z")
 	layout := "060102150405"
+	// Tag 0x18 is GeneralizedTime, and 0x17 is UTCTime.
 	if e.tag == 0x18 {
 		layout = "20060102150405"
 	}

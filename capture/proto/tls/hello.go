@@ -215,6 +215,8 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	if len(b) < 11 {
 		return 0, proto.Continue
 	}
+	// The message holds its length (2 bytes), type (1), version (2), and the lengths of the cipher list, the session ID
+	// and the challenge (2 each). The three-byte ciphers start at offset 11.
 	n := int(b[0]&0x7f)<<8 | int(b[1])
 	if b[2] != msgClientHello || n < 9 {
 		p.tx.Anomaly("invalid_sslv2_header")

@@ -108,6 +108,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
 			p.flushAndRelease(c)
+			// Sealed means that the rest of the flow is encrypted, and need not be inspected. Parsing continues only if
+			// frames must be marked.
 			verdict = proto.Sealed
 			if c.Frames == nil {
 				break
@@ -289,6 +291,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 // checkHeartbeat flags messages that claim more payload than they hold (CVE-2014-0160).
 func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Anomaly("heartbeat_message")
+	// A heartbeat holds its type (1 for a request, 2 for a response), a two-byte payload length, the payload and
+	// padding.
 	if len(b) < 3 || b[0] != 1 && b[0] != 2 {
 		p.tx.Anomaly("invalid_heartbeat_message")
 	} else if int(binary.BigEndian.Uint16(b[1:])) > len(b)-3 {
