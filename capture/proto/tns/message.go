@@ -172,9 +172,11 @@ func authAttribute(b []byte, name string) string {
 	rest := b[at+len(name):]
 	n := 0
 	switch {
+	// The length is in four bytes, and then in one byte.
 	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < 1<<12 && rest[4] > 0 && rest[0] != 1:
 		n = int(rest[4])
 		rest = rest[5:]
+	// The length is in compact form (a 1 and one byte), and then in one byte.
 	case len(rest) > 3 && rest[0] == 1 && rest[1] == rest[2]:
 		n = int(rest[2])
 		rest = rest[3:]

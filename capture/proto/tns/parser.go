@@ -96,6 +96,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	minVersion := binary.BigEndian.Uint16(b[10:])
 	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
 	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
+	// The lengths, the versions and the descriptor's offset must all be plausible.
 	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 ||
 		descriptorOffset < 26 || descriptorOffset > packetLen ||
 		descriptorLen > 4096 {
@@ -147,6 +148,8 @@ func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
+		// Answering means that the response has begun. Succeed keeps an earlier failure, and Over marks both sides as
+		// complete.
 		if t.Answering && !t.connect {
 			t.Succeed()
 		}
@@ -289,6 +292,7 @@ func (p *Parser) parseServerPacket(b []byte) {
 		p.finish()
 	case b[4] == typeData && !t.connect && len(b) > headerBytes+2:
 		t.Answering = true
+		// ORA-01403 ("no data found") marks the normal end of a result, and is not a failure.
 		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" &&
 			t.Outcome != database.Failure {
 			t.Fail(code, text)
