@@ -127,6 +127,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 	if len(b) < at+n {
 		return 0, true
 	}
+	// Each frame is its own transaction, which has only the direction dir.
 	t.OneSide = true
 	t.Only = dir
 	payload := bytes.Clone(b[at : at+n])
@@ -199,6 +200,7 @@ func (s *directionState) decompress(t *Transaction) {
 	sink := func(b []byte) bool {
 		total += len(b)
 		out = append(out, b[:min(len(b), payloadMax-len(out))]...)
+		// Stop at the limit for decompression bombs.
 		return total <= coding.BombBytes
 	}
 	_, err := s.inflate.Write(t.Payload, sink)
