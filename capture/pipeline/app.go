@@ -229,7 +229,7 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 		if found != nil {
 			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows that
 			// the guess was wrong.
-			swap := reversed && f.TCP.Midstream && !f.TCP.Shown()
+			swap := reversed && f.TCP.Midstream && !f.TCP.RawDelivered()
 			if swap {
 				pi.table.Swap(f)
 				fs.examinedBytes[0], fs.examinedBytes[1] = fs.examinedBytes[1], fs.examinedBytes[0]

@@ -147,7 +147,7 @@ func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Dire
 		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
 		pi.stats.Mirror.SynAckFirst++
 	}
-	if !pi.streams.PicksUp(f.TCP, p) {
+	if !pi.streams.StartsMidstream(f.TCP, p) {
 		return dir
 	}
 	const privileged, ephemeral = 1024, 32768

@@ -207,7 +207,7 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	if f.TCP != nil && pi.isStreamChunkDue(f, fs, dir) {
 		pi.inspectStream(p, f, dir)
 		if fs.flush[dir] {
-			f.TCP.Part(dir)
+			f.TCP.MarkMessageEnd(dir)
 			fs.flush[dir] = false
 		}
 	}

@@ -114,9 +114,9 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	return true
 }
 
-// Part marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no look-back into
+// MarkMessageEnd marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no look-back into
 // it.
-func (s *Session) Part(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
+func (s *Session) MarkMessageEnd(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
@@ -161,5 +161,5 @@ func (s *Session) Flush() {
 	}
 }
 
-// Shown reports whether Raw has delivered any byte of the session.
-func (s *Session) Shown() bool { return s.side[0].started || s.side[1].started }
+// RawDelivered reports whether Raw has delivered any byte of the session.
+func (s *Session) RawDelivered() bool { return s.side[0].started || s.side[1].started }

@@ -14,9 +14,9 @@ type Repairs struct {
 // Unconfirmed reports whether the session is guessed from the packets of only one side.
 func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
 
-// PicksUp reports whether p would start a guessed session in mid-stream. Segments without data do not, because scans
+// StartsMidstream reports whether p would start a guessed session in mid-stream. Segments without data do not, because scans
 // and late acknowledgements are not sessions.
-func (a *Assembler) PicksUp(s *Session, p *packet.Packet) bool {
+func (a *Assembler) StartsMidstream(s *Session, p *packet.Packet) bool {
 	return s.State == StateNone && a.cfg.Repairs.Midstream && !a.cfg.Midstream && len(p.Payload) > 0 &&
 		p.TCP.Flags&(packet.SYN|packet.RST|packet.ACK) == packet.ACK
 }

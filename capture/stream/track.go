@@ -101,7 +101,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
-	case a.PicksUp(s, p):
+	case a.StartsMidstream(s, p):
 		s.guessed = true
 		s.seenDir = dir
 		s.Async = a.cfg.Repairs.OneSided
