@@ -65,7 +65,7 @@ func Parse(name, text string) ([]Zone, error) {
 			return nil, errorAt(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
 		}
 		for _, w := range words[2:] {
-			if reason := zones[i].Member(w.text); reason != "" {
+			if reason := zones[i].AddMember(w.text); reason != "" {
 				return nil, errorAt(w, "%s", reason)
 			}
 		}
@@ -73,9 +73,9 @@ func Parse(name, text string) ([]Zone, error) {
 	return zones, nil
 }
 
-// Member adds the member that s names: a network, an address, vlan:N or vni:N. It returns "" or a description of the
+// AddMember adds the member that s names: a network, an address, vlan:N or vni:N. It returns "" or a description of the
 // problem.
-func (z *Zone) Member(s string) string {
+func (z *Zone) AddMember(s string) string {
 	if rest, ok := strings.CutPrefix(s, "vlan:"); ok {
 		n, err := strconv.ParseUint(rest, 10, 16)
 		if err != nil || n == 0 || n > 4094 {

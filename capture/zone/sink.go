@@ -46,7 +46,7 @@ func (t *Table) Tag(e *event.Event) {
 	e.Str(event.ObserverEgressZone, to)
 	e.Str(event.ZoneClass, p.Class.String())
 	e.Str(event.ZoneDirection, p.Class.Direction())
-	e.Str(event.NetworkDirection, p.Way())
+	e.Str(event.NetworkDirection, p.NetworkDirection())
 }
 
 func fieldNumber(f *event.Field) uint64 {

@@ -80,12 +80,12 @@ type Table struct {
 	extended atomic.Pointer[Table] // if set, look-ups use it instead of this table
 }
 
-// Own returns the zones that the table was made with.
-func (t *Table) Own() []Zone { return slices.Clone(t.zones) }
+// BaseZones returns the zones that the table was made with.
+func (t *Table) BaseZones() []Zone { return slices.Clone(t.zones) }
 
 // Extend adds zones to the table's own, replacing those of the previous call. On error the table is unchanged.
 func (t *Table) Extend(more []Zone) error {
-	next, err := New(append(t.Own(), more...))
+	next, err := New(append(t.BaseZones(), more...))
 	if err == nil {
 		t.extended.Store(next)
 	}
@@ -285,8 +285,8 @@ func classify(a, b *Zone) Kind {
 	return InVPC
 }
 
-// Way returns ECS's word for the direction as seen from inside: inbound, outbound, internal or external.
-func (p Path) Way() string {
+// NetworkDirection returns ECS's word for the direction as seen from inside: inbound, outbound, internal or external.
+func (p Path) NetworkDirection() string {
 	switch {
 	case p.Src == nil && p.Dst == nil:
 		return "external"
@@ -325,7 +325,7 @@ func (p Path) Label(metadata map[string][]string) {
 		{LabelDestination, dst},
 		{LabelClass, p.Class.String()},
 		{"zone_direction", p.Class.Direction()},
-		{LabelWay, p.Way()},
+		{LabelWay, p.NetworkDirection()},
 	} {
 		if l[1] != "" {
 			metadata[l[0]] = []string{l[1]}

@@ -68,9 +68,9 @@ func TestPaths(t *testing.T) {
 		p := tab.Path(netip.MustParseAddr(c.src), netip.MustParseAddr(c.dst), c.vlan, c.vni)
 		from, to := p.Names()
 		if from != c.from || to != c.to || p.Class != c.class || p.Class.Direction() != c.direction ||
-			p.Way() != c.way {
+			p.NetworkDirection() != c.way {
 			t.Errorf("%s > %s, VLAN %d, VNI %d: %q > %q, %s, %s, %s", c.src, c.dst, c.vlan, c.vni, from, to, p.Class,
-				p.Class.Direction(), p.Way())
+				p.Class.Direction(), p.NetworkDirection())
 		}
 	}
 	var none *Table

@@ -96,7 +96,7 @@ func checkFilter(s string) string {
 // checkZoneMember accepts a network, vlan:N or vni:N.
 func checkZoneMember(s string) string {
 	var z zone.Zone
-	if reason := z.Member(s); reason != "" {
+	if reason := z.AddMember(s); reason != "" {
 		return "is no member of a zone: " + reason
 	}
 	return ""

@@ -116,7 +116,7 @@ func (r *reader) readZones(n ast.Node) {
 		z := zone.Zone{Name: e.name}
 		z.Kind, _ = zone.ParseKind(e.kind) // an invalid kind was already reported
 		for _, m := range e.members {
-			z.Member(m) // an invalid member was already reported
+			z.AddMember(m) // an invalid member was already reported
 		}
 		zones = append(zones, z)
 		// Each zone is checked together with the earlier ones, so that a conflict is reported at the zone that

@@ -184,7 +184,7 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	if err != nil {
 		return err
 	}
-	if _, err := zone.New(append(svc.cfg.Zones.Own(), zones...)); err != nil {
+	if _, err := zone.New(append(svc.cfg.Zones.BaseZones(), zones...)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	return svc.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), svc.tenants.Put(&t))

@@ -129,7 +129,7 @@ func (svc *Service) updateZones() error {
 	}
 	// A configured zone named tenant/vpc counts as a VPC too.
 	wanted := len(zones) > 0 ||
-		slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
+		slices.ContainsFunc(svc.cfg.Zones.BaseZones(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
 	case wanted && !svc.countingTraffic:
 		svc.cfg.SetDetector(engine.Tap(svc.meter.countFlow))

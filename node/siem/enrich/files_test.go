@@ -36,7 +36,7 @@ func known(t testing.TB, assets, zones, places []byte) (string, error) {
 	first, _ := k.Places.Find(netip.MustParseAddr("1.0.2.7"))
 	last, _ := k.Places.Find(netip.MustParseAddr("1.0.9.1"))
 	text := fmt.Sprint(server, other, first, last)
-	for _, z := range k.Zones.Own() {
+	for _, z := range k.Zones.BaseZones() {
 		text += fmt.Sprint(" ", z.Name, z.Networks, z.VLANs)
 	}
 	return text, nil

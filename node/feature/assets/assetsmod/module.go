@@ -79,7 +79,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	var zones []zone.Zone
 	if m.enrich.Zones != nil {
-		zones = m.enrich.Zones.Own()
+		zones = m.enrich.Zones.BaseZones()
 	}
 	m.Service = assets.New(assets.Config{
 		Site:                 m.Site,
