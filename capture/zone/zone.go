@@ -70,7 +70,8 @@ type Zone struct {
 	Anywhere []netip.Prefix
 }
 
-// Table finds zones. The nil Table knows none.
+// Table finds the zone of an address. A tag is a VLAN ID or a VNI (the network identifier of a tunnel). The nil Table
+// has no zones.
 type Table struct {
 	zones    []Zone
 	untagged trie                 // zones without tags
@@ -80,7 +81,7 @@ type Table struct {
 	extended atomic.Pointer[Table] // if set, look-ups use it instead of this table
 }
 
-// BaseZones returns the zones that the table was made with.
+// BaseZones returns the zones that the table was made with, without those that Extend added.
 func (t *Table) BaseZones() []Zone { return slices.Clone(t.zones) }
 
 // Extend adds zones to the table's own, replacing those of the previous call. On error the table is unchanged.
@@ -179,6 +180,8 @@ func CheckName(s string) string {
 
 var errDuplicateMember = errors.New("already belongs to another zone")
 
+// add indexes z under index, which is its position plus 1. A zone that has tags but no networks becomes the default
+// zone of those tags.
 func (t *Table) add(z *Zone, index int) error {
 	var tagged []*tagZones
 	for _, v := range z.VLANs {
@@ -227,6 +230,8 @@ func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
 	if t == nil {
 		return nil
 	}
+	// Try the networks of the VNI, those of the VLAN and the untagged ones, and then the default zones of the VNI and
+	// the VLAN.
 	var byVNI, byVLAN *tagZones
 	if vni != 0 {
 		byVNI = t.vnis[vni]
@@ -314,7 +319,7 @@ const (
 	LabelSource      = "source_zone"
 	LabelDestination = "destination_zone"
 	LabelClass       = "zone_class"
-	LabelWay         = "network_direction" // is always there
+	LabelWay         = "network_direction" // always present
 )
 
 // Label writes the path into an alert's metadata.
