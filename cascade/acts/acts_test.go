@@ -233,7 +233,7 @@ func TestAFloodCostsNobodyElseAnAct(t *testing.T) {
 				t.Errorf("%s holds %d bytes of the flood, and of the sibling %q", s.Site, held, s.heard(at(sibling)))
 			}
 		}
-		if sites[1].Shed() == 0 {
+		if sites[1].Dropped() == 0 {
 			t.Error("nothing was counted")
 		}
 	})

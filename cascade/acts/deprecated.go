@@ -4,3 +4,10 @@ package acts
 //
 // Deprecated: Use [ErrQuotaExceeded].
 var ErrNoRoom = ErrQuotaExceeded
+
+// Shed is the earlier name of [Log.Dropped].
+//
+// Deprecated: Use [Log.Dropped].
+func (l *Log) Shed() (n uint64) {
+	return l.Dropped()
+}

@@ -66,7 +66,7 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 
 // acknowledge sends the peer the position up to which its log is committed here, unless that position was already sent.
 func (s *session) acknowledge() error {
-	held, err := s.position(prefixHeld + s.peer.String())
+	held, err := s.position(prefixPeerPosition + s.peer.String())
 	if err != nil || bytes.Equal(held.GetHead(), s.ackedHead) {
 		return err
 	}

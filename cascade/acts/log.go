@@ -36,8 +36,8 @@ type Log struct {
 	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
 	Signatures *attest.Service // nil: nothing is signed or verified
 
-	endings wire.Endings
-	index   index
+	sessionErrors wire.Endings
+	index         index
 }
 
 // Draft is an act to be appended.
@@ -103,7 +103,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 }
 
 // Refused returns the number of acts and sessions of other sites that were refused since startup.
-func (l *Log) Refused() uint64 { return l.endings.Refused() + l.endings.Malformed() }
+func (l *Log) Refused() uint64 { return l.sessionErrors.Refused() + l.sessionErrors.Malformed() }
 
 func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 	if l.Lasting {

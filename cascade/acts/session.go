@@ -74,22 +74,22 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()
 	defer cancel(nil)
-	held, err := s.handshake()
+	peerPosition, err := s.handshake()
 	if err == nil {
-		sender.Go(func() { cancel(s.send(ctx, held)) })
+		sender.Go(func() { cancel(s.send(ctx, peerPosition)) })
 		err = s.receive(ctx)
 	}
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	return l.endings.End(s.conn, peer, err, func(st *wire.Status) wire.Message {
+	return l.sessionErrors.End(s.conn, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}}
 	})
 }
 
 // handshake exchanges hellos and returns the peer's position in this site's log.
 func (s *session) handshake() (*wire.LogPlace, error) {
-	held, err := s.position(prefixHeld + s.peer.String())
+	held, err := s.position(prefixPeerPosition + s.peer.String())
 	if err != nil {
 		return nil, err
 	}
@@ -133,12 +133,12 @@ func unexpectedFrameError(f *wire.ActsFrame) error {
 
 // send streams the log to the peer. Acts that the peer sent before this session are sent back to it, because it may
 // have been restored from a backup since.
-func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
-	after, err := s.resumePosition(s.peer, held)
+func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
+	after, err := s.resumePosition(s.peer, peerPosition)
 	if err != nil {
 		return err
 	}
-	endAtStart, err := s.End()
+	lastSeqBeforeSession, err := s.End()
 	if err != nil {
 		return err
 	}
@@ -154,7 +154,7 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 		size, sawPeerActs := 0, false
 		reached := &wire.LogPlace{Seq: after}
 		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
-			if s.concerns(a.GetAct()) && (seq <= endAtStart || a.GetVia() != s.peer.String()) {
+			if s.concerns(a.GetAct()) && (seq <= lastSeqBeforeSession || a.GetVia() != s.peer.String()) {
 				pending = append(pending, a)
 				size = size + len(a.GetAct().GetBody())
 			}
@@ -250,7 +250,7 @@ func (s *session) receive(ctx context.Context) error {
 				trusted = append(trusted, a)
 				continue
 			}
-			s.endings.Refuse()
+			s.sessionErrors.Refuse()
 			if !warned {
 				warned = true
 				s.Logger.Warn("acts: a site is not trusted: it sends records on behalf of other sites, or returns this site's records made under lost keys",

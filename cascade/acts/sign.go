@@ -86,7 +86,7 @@ func (s *session) verify(
 			items = items[1:]
 		}
 		if it.Refused {
-			s.endings.Refuse()
+			s.sessionErrors.Refuse()
 			continue
 		}
 		stored := s.seal(a)

@@ -29,7 +29,7 @@ func Kinds() []uint16 { return []uint16{KindAppend, KindAccept} }
 // Storage limits.
 const (
 	caseActsMax          = 200      // per origin and case
-	shareBytesMax        = 64 << 20 // quota for acts received through one site
+	quotaBytesMax        = 64 << 20 // quota for acts received through one site
 	maxExpiredPerCommand = 1000
 )
 
@@ -44,13 +44,13 @@ const (
 // sequence number in a log, and a head is the digest of the log up to that number. A share is a quota key (see
 // shareOf), and via is the site that acts were received from.
 const (
-	prefixLog    = "l" // seq → StoredAct
-	prefixCase   = "c" // topic, home, key, origin, id → seq
-	prefixExpiry = "x" // share, expires, seq → seq
-	prefixShare  = "s" // share → bytes held
-	prefixHeld   = "h" // via → seq and head, in the log of that site
-	keyEnd       = "e" // → seq and head, in this log
-	keyShed      = "d" // → number of acts dropped or evicted before they expired
+	prefixLog          = "l" // seq → StoredAct
+	prefixCase         = "c" // topic, home, key, origin, id → seq
+	prefixExpiry       = "x" // share, expires, seq → seq
+	prefixShare        = "s" // share → bytes held
+	prefixPeerPosition = "h" // via → seq and head, in the log of that site
+	keyEnd             = "e" // → seq and head, in this log
+	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
 
 	prefixAcked = "t" // peer → seq and head in this log, up to which it has committed; lasting logs only
 	keyReleased = "r" // → number of acts released
@@ -136,7 +136,7 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 type Table struct{ shareBytes uint64 }
 
 // NewTable returns the table.
-func NewTable() *Table { return &Table{shareBytesMax} }
+func NewTable() *Table { return &Table{quotaBytesMax} }
 
 // Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
@@ -154,7 +154,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind == KindAppend {
 		err = checkUnchanged(b, &body, caseActsMax)
 	} else {
-		err = putPosition(b, prefixHeld+body.GetVia(), body.GetReached())
+		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	if err != nil {
 		return nil, err
@@ -167,7 +167,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		if countPrefix(b, originKey(s.GetAct())) < caseActsMax {
 			err = putAct(b, s)
 		} else {
-			err = addToCounter(b, keyShed, 1)
+			err = addToCounter(b, keyDroppedCount, 1)
 		}
 		if err != nil {
 			return nil, err
@@ -249,7 +249,7 @@ func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 			return nil
 		}
 		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largest))
-		if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyShed, 1)); err != nil {
+		if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyDroppedCount, 1)); err != nil {
 			return err
 		}
 	}

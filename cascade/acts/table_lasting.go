@@ -66,7 +66,7 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case own:
 		err = checkUnchanged(b, &body, lastingActsMax)
 	default:
-		err = putPosition(b, prefixHeld+body.GetVia(), body.GetReached())
+		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	for _, s := range body.GetActs() {
 		if err == nil && b.Get(actKey(s)) == nil {

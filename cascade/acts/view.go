@@ -83,15 +83,15 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 
 // Released returns the number of acts released from a lasting log. If that differs from known, it calls inspect, which
 // can test whether a position is still held.
-func (l *Log) Released(known uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
+func (l *Log) Released(knownCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
-		if n := decodeUint64(b.Get([]byte(keyReleased))); n != known {
-			known = n
+		if n := decodeUint64(b.Get([]byte(keyReleased))); n != knownCount {
+			knownCount = n
 			inspect(func(place uint64) bool { return b.Get(logKey(place)) != nil })
 		}
 		return nil
 	})
-	return known, err
+	return knownCount, err
 }
 
 // End returns the position of the newest act.
@@ -100,10 +100,10 @@ func (l *Log) End() (uint64, error) {
 	return end.GetSeq(), err
 }
 
-// Shed returns the number of acts that this site has dropped or evicted for lack of space.
-func (l *Log) Shed() (n uint64) {
+// Dropped returns the number of acts that this site has dropped or evicted for lack of space.
+func (l *Log) Dropped() (n uint64) {
 	_ = l.Ledger.View(func(b *bbolt.Bucket) error { // an unreadable ledger is reported elsewhere
-		n = decodeUint64(b.Get([]byte(keyShed)))
+		n = decodeUint64(b.Get([]byte(keyDroppedCount)))
 		return nil
 	})
 	return n
