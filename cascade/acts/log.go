@@ -24,8 +24,8 @@ var (
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
-// Log holds the acts of a site. All fields except Tree, Lasting and Signatures are required. It is safe for concurrent
-// use.
+// Log holds a site's acts: the actions that people take on cases, replicated between sites. All fields except Tree,
+// Lasting and Signatures are required. It is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage
@@ -36,6 +36,7 @@ type Log struct {
 	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
 	Signatures *attest.Service // nil: nothing is signed or verified
 
+	// sessionErrors ends failed sessions and counts refusals and malformed frames.
 	sessionErrors wire.Endings
 	index         index
 }
@@ -61,7 +62,8 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 			return nil, wire.Refuse(wire.CodeOutOfScope, "%s is not %s or below it", d.Case.Home, l.Site)
 		}
 		a := &wire.Act{
-			Topic:   d.Case.Topic,
+			Topic: d.Case.Topic,
+			// Home is the site that the case belongs to, and Origin is the site that acts on it.
 			Home:    d.Case.Home.String(),
 			Key:     d.Case.Key,
 			Origin:  l.Site.String(),

@@ -24,6 +24,7 @@ func (l *Log) Serve(ctx context.Context, conn net.Conn, child identity.Peer) err
 
 // Uplink exchanges acts with the parent, one session after another, until ctx ends. It should run on the site's leader.
 func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
+	// Keep reconnects with backoff. Returning false means that only a session that lasted resets the backoff.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {
@@ -38,7 +39,7 @@ func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(contex
 	return nil
 }
 
-// session is one end of a stream.
+// session is one end of a stream on which two neighbouring sites exchange acts, the actions that people take on cases.
 type session struct {
 	*Log
 	conn      *wire.Conn
@@ -60,6 +61,7 @@ func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
 	return s
 }
 
+// helloFrame returns a hello. held is the position up to which this site has committed the peer's log.
 func helloFrame(held *wire.LogPlace) *wire.ActsFrame {
 	return &wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: wire.Version, Held: held}}}
 }
@@ -142,6 +144,7 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 	if err != nil {
 		return err
 	}
+	// The loop sends one page of acts at a time, and waits for a ledger change when there is nothing to send.
 	keys := s.indexKeys()
 	for {
 		changed := s.Ledger.Watch()
@@ -164,8 +167,9 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 		}); err != nil {
 			return err
 		}
-		// An empty page advances the peer's position past its own acts. Otherwise the next session would send back acts
-		// that the peer has released.
+		// In a lasting log (one whose acts never expire), even an empty page is sent to advance the peer's position
+		// past its own acts. Otherwise the next session would send back acts that the peer has released (removed from
+		// its log).
 		after = reached.Seq
 		if len(pending) > 0 || s.Lasting && sawPeerActs {
 			if err := s.writePage(ctx, pending, reached); err != nil {
@@ -200,6 +204,7 @@ func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached
 // acts except those made above it.
 func (s *session) concerns(a *wire.Act) bool {
 	switch {
+	// Acts of a Local topic never leave the site that made them.
 	case s.hasScope(a, Local):
 		return false
 	case s.upward:
@@ -209,7 +214,9 @@ func (s *session) concerns(a *wire.Act) bool {
 	return s.belongsAt(a, s.peer)
 }
 
-// isTrusted reports whether the peer is an acceptable source for the act.
+// isTrusted reports whether the peer is an acceptable source for the act. The origin is the site that made the act, and
+// the home is the site that its case belongs to. Carries(a, b) reports whether b's data may pass through a; Carried
+// also counts the past.
 func (s *session) isTrusted(a *wire.Act) bool {
 	origin := identity.Site(a.GetOrigin())
 	home := identity.Site(a.GetHome())
@@ -250,6 +257,7 @@ func (s *session) receive(ctx context.Context) error {
 				trusted = append(trusted, a)
 				continue
 			}
+			// Count the refusal; the session continues.
 			s.sessionErrors.Refuse()
 			if !warned {
 				warned = true

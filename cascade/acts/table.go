@@ -132,7 +132,7 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 	return s, nil
 }
 
-// Table is the ledger table that stores acts. All of its state is in its bucket.
+// Table is the ledger table that stores acts, the actions that people take on cases. All of its state is in its bucket.
 type Table struct{ shareBytes uint64 }
 
 // NewTable returns the table.
@@ -160,6 +160,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, err
 	}
 	for _, s := range body.GetActs() {
+		// Skip acts that have expired or are already stored.
 		if s.GetAct().GetExpires() <= now || b.Get(actKey(s)) != nil {
 			continue
 		}
@@ -271,7 +272,8 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 // maxCasesInAudit is the maximum number of cases that one audit entry names.
 const maxCasesInAudit = 20
 
-// AboutLasting is like [About] for a lasting log, in whose commands the last act is the requested one.
+// AboutLasting is like [About] for a lasting log, whose acts never expire. In its commands, the last act is the one
+// that was requested.
 func AboutLasting(body []byte) (object, what string) {
 	var c wire.CommandActs
 	if proto.Unmarshal(body, &c) != nil || len(c.GetActs()) == 0 {

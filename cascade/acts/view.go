@@ -81,8 +81,8 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 	return after, errors.Join(err, unsealErr)
 }
 
-// Released returns the number of acts released from a lasting log. If that differs from known, it calls inspect, which
-// can test whether a position is still held.
+// Released returns the number of acts released (removed) from a lasting log, whose acts never expire. If that differs
+// from knownCount, it calls inspect with a function that reports whether the log still has the act at a position.
 func (l *Log) Released(knownCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		if n := decodeUint64(b.Get([]byte(keyReleased))); n != knownCount {
@@ -131,8 +131,9 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 	return p, err
 }
 
-// resumePosition returns the position after which to resume sending to a peer that has committed this log up to held.
-// It returns 0, the start, if this log has no such position.
+// resumePosition returns the position after which to resume sending to a peer that has committed this log up to held. A
+// position's head, the digest of the log up to that point, must match too. It returns 0, the start, if this log has no
+// such position.
 func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		// Check the last acknowledged position first, because the act at that position may have been released from the

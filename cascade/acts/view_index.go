@@ -15,7 +15,8 @@ import (
 const (
 	indexSlack     = 1024 // extra acts that may be added before a rebuild drops the deleted ones
 	indexBatchSize = 256  // positions that a session fetches at a time
-	keyDown        = "down"
+	// keyDown lists the acts that are sent to every site below their case's home site.
+	keyDown = "down"
 )
 
 // index lists the log positions that may concern each child. Without it, the parent would read the acts of all other
@@ -32,8 +33,10 @@ type index struct {
 // that Log stays comparable.
 type positionsByKey map[string][]uint64
 
+// keyHome returns the key for acts on cases of the sites whose codes begin with prefix.
 func keyHome(prefix string) string { return "home " + prefix }
 
+// keyVia returns the key for acts that were received from site.
 func keyVia(site string) string { return "via " + site }
 
 // update indexes the acts that were added to the log since the last call.
@@ -50,6 +53,7 @@ func (in *index) update(b *bbolt.Bucket) error {
 	// as after a restore.
 	rebuild := in.end == nil || in.addsLeft <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead())
 	after := in.end.GetSeq()
+	// If the update fails part-way, the nil forces a rebuild on the next call.
 	in.end = nil
 	if rebuild {
 		in.positions = &positionsByKey{}
