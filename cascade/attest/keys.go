@@ -66,17 +66,17 @@ func (s *Service) loadKey(name string) (*key, error) {
 	}
 	current := s.cfg.Signer.Chain()
 	own := parseChain(encodeChain(current))
-	var below [][]byte
+	var lowerCerts [][]byte
 	for _, c := range parseChain(r.Data) {
 		if i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
 			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
 		}); i >= 0 {
-			if k := s.verifyChain(encodeChain(append(below, current[i:]...))); k != nil {
+			if k := s.verifyChain(encodeChain(append(lowerCerts, current[i:]...))); k != nil {
 				return k, nil
 			}
 			break
 		}
-		below = append(below, c.Raw())
+		lowerCerts = append(lowerCerts, c.Raw())
 	}
 	return s.verifyChain(r.Data), nil
 }

@@ -62,7 +62,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	upgraded := s.cfg.Upgraded()
 	for i := range items {
 		it := &items[i]
-		p, k, err := verifier.check(it)
+		itemProof, k, err := verifier.check(it)
 		if err == nil && k == nil && !it.Refused {
 			err = verifier.checkUnsigned(ctx, it)
 		}
@@ -71,11 +71,11 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		}
 		it.Proof = nil
 		if k != nil {
-			it.Proof = p.encodeForwarded(upgraded)
+			it.Proof = itemProof.encodeForwarded(upgraded)
 			used[k] = true
 			// The flag shows that every node on the path forwards proofs, so later items of this origin must be signed
 			// too. A neighbour's own items need no proof.
-			if p.flags&flagUpgraded != 0 && it.Origin != via {
+			if itemProof.flags&flagUpgraded != 0 && it.Origin != via {
 				mustSign[it.Origin] = true
 			}
 		}
@@ -98,9 +98,9 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	p, proofErr := parseProof(it.Proof)
 	if proofErr == nil {
 		name := keyName(it.Origin, p.key)
-		known := false
-		k, known = v.keys[name]
-		if !known {
+		cached := false
+		k, cached = v.keys[name]
+		if !cached {
 			k, err = v.loadKey(name)
 			v.keys[name] = k
 		}
@@ -109,8 +109,8 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 		}
 		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
 		cacheKey := name + string(msg) + string(p.signature)
-		proofErr, known = v.checked[cacheKey]
-		if !known {
+		proofErr, cached = v.checked[cacheKey]
+		if !cached {
 			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
 				proofErr = errAltered
 			}
@@ -128,10 +128,10 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 // always accepted. Others are refused if their origin is known to sign, or if the neighbour is still only the origin's
 // unused backup parent after standbyWait.
 func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
-	reason, known := v.unsigned[it.Origin]
+	reason, decided := v.unsigned[it.Origin]
 	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
 		slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
-	if !known && it.Origin != v.via {
+	if !decided && it.Origin != v.via {
 		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
 		if err != nil {
 			return err
