@@ -131,6 +131,7 @@ func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (boo
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
 		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
 		if err != nil || found && (k == kind || time.Since(r.Changed) > day) {
+			// The result is true if a requirement applies, and false if the lookup failed.
 			return err == nil, err
 		}
 	}

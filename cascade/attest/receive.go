@@ -28,7 +28,8 @@ type pageVerifier struct {
 	keys     map[string]*key         // by name; nil: unknown
 	checked  map[string]error        // by key, message and signature
 	unsigned map[identity.Site]error // why unsigned items of an origin are refused
-	waited   time.Duration
+	// waited is the total time that this page has waited, up to standbyWait.
+	waited time.Duration
 }
 
 // Receive verifies a page of items sent by the neighbour via. It sets Refused on the items that it refuses, and sets
