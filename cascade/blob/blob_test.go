@@ -132,7 +132,7 @@ func TestTheLongestUnusedGivesWay(t *testing.T) {
 		if !s.markUsed(refs["a"]) || s.markUsed(refs["b"]) || !s.markUsed(refs["c"]) {
 			t.Errorf("left: %v", sure(os.ReadDir(s.cfg.Dir)))
 		}
-		if size, evicted := s.Use(); size != s.cfg.BytesMax || evicted != 1 {
+		if size, evicted := s.Usage(); size != s.cfg.BytesMax || evicted != 1 {
 			t.Errorf("%d bytes are used, and %d blobs gave way", size, evicted)
 		}
 	})

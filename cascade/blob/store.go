@@ -43,7 +43,7 @@ type Config struct {
 // Store holds the blobs of one node.
 type Store struct {
 	cfg                        Config
-	endings                    wire.Endings
+	sessionErrors              wire.Endings
 	received, damaged, evicted atomic.Uint64
 
 	mu       sync.Mutex
@@ -66,8 +66,8 @@ func (s *Store) Received() uint64 { return s.received.Load() }
 // Damaged returns the number of blobs that were discarded because they did not match their digest.
 func (s *Store) Damaged() uint64 { return s.damaged.Load() }
 
-// Use returns the bytes that count against BytesMax, and the number of files evicted since startup.
-func (s *Store) Use() (size int64, evicted uint64) {
+// Usage returns the bytes that count against BytesMax, and the number of files evicted since startup.
+func (s *Store) Usage() (size int64, evicted uint64) {
 	files, _ := s.files() // Put and Fetch report a folder that cannot be read
 	for _, f := range files {
 		size += chargedBytes(f)

@@ -158,17 +158,17 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewConn(conn)
-	return s.endings.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message {
+	return s.sessionErrors.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message {
 		return &wire.BlobPiece{End: st}
 	})
 }
 
 func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
-	var want wire.BlobWant
-	if err := conn.ReadWithin(wire.HelloTimeout, &want); err != nil {
+	var request wire.BlobWant
+	if err := conn.ReadWithin(wire.HelloTimeout, &request); err != nil {
 		return err
 	}
-	if _, err := wire.CheckVersion(want.GetVersion()); err != nil {
+	if _, err := wire.CheckVersion(request.GetVersion()); err != nil {
 		return err
 	}
 	if peer.Site != s.cfg.Site {
@@ -178,15 +178,15 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 		}
 		defer release()
 	}
-	ref := Ref{[32]byte(want.GetDigest()), want.GetSize()}
+	ref := Ref{[32]byte(request.GetDigest()), request.GetSize()}
 	if body := s.externalBody(ref); body != nil {
-		return sendPieces(conn, bytes.NewReader(body), &want)
+		return sendPieces(conn, bytes.NewReader(body), &request)
 	}
 	var f *File
 	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
 		// Fetch on behalf of a node of the same site only if this node is the leader. Otherwise two nodes that each
 		// consider the other the leader would deadlock.
-		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) {
+		if request.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) {
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
 			}
@@ -197,7 +197,7 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	if err != nil {
 		return err
 	}
-	return errors.Join(sendPieces(conn, f, &want), f.Close())
+	return errors.Join(sendPieces(conn, f, &request), f.Close())
 }
 
 // acquireSlot waits for one of a child's transfer slots. It waits instead of refusing, because a city makes requests on
@@ -242,10 +242,10 @@ func withKeepalive(ctx context.Context, conn *wire.Conn, work func(context.Conte
 	return work(ctx)
 }
 
-func sendPieces(conn *wire.Conn, from io.ReaderAt, want *wire.BlobWant) error {
+func sendPieces(conn *wire.Conn, from io.ReaderAt, request *wire.BlobWant) error {
 	buf := make([]byte, pieceBytes)
-	for at := want.GetOffset(); at < want.GetSize(); at += pieceBytes {
-		piece := buf[:min(want.GetSize()-at, pieceBytes)]
+	for at := request.GetOffset(); at < request.GetSize(); at += pieceBytes {
+		piece := buf[:min(request.GetSize()-at, pieceBytes)]
 		if n, err := from.ReadAt(piece, at); n < len(piece) {
 			return err
 		}

@@ -31,7 +31,7 @@ func (t *Tree) openBlobs() (err error) {
 	})
 	if err == nil {
 		t.Serve(link.KindBlob, t.Blobs.Serve)
-		t.Limits.Watch(limits.BlobCache, t.Blobs.Use)
+		t.Limits.Watch(limits.BlobCache, t.Blobs.Usage)
 	}
 	return err
 }
