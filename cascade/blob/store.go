@@ -42,7 +42,8 @@ type Config struct {
 
 // Store holds the blobs of one node.
 type Store struct {
-	cfg                        Config
+	cfg Config
+	// sessionErrors ends failed sessions and counts refusals and malformed frames.
 	sessionErrors              wire.Endings
 	received, damaged, evicted atomic.Uint64
 

@@ -63,6 +63,7 @@ func (s *Store) Bytes(ctx context.Context, ref Ref) ([]byte, error) {
 	return body, errors.Join(err, f.Close())
 }
 
+// externalBody returns the body of a blob that this node holds outside the Store, or nil.
 func (s *Store) externalBody(ref Ref) []byte {
 	if s.cfg.Kept == nil {
 		return nil
@@ -96,6 +97,7 @@ func (s *Store) lockFetch(ctx context.Context, ref Ref) (done func(), err error)
 	}, nil
 }
 
+// fetchFrom downloads a blob from one source, resuming a partial download if there is one.
 func (s *Store) fetchFrom(ctx context.Context, source Source, ref Ref) error {
 	conn, err := source.Open(ctx)
 	if err != nil {
