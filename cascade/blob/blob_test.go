@@ -80,7 +80,7 @@ func TestATransferGoesOnAfterCutsAndRestarts(t *testing.T) {
 	city, _ := below(t, nil, "440100")
 	county, link := below(t, city, "440106")
 	ref := sure(city.Put(bytes.NewReader(content())))
-	link.Bound(-1, pieceBytes*5/2)
+	link.LimitBytes(-1, pieceBytes*5/2)
 	for range 2 {
 		if county.Fetch(t.Context(), ref) == nil {
 			t.Fatal("it came through a link that was cut")

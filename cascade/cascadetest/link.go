@@ -24,17 +24,17 @@ type Link struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	mu        sync.Mutex
-	serve     Serve
-	cut       bool
-	frozen    bool
-	conns     map[net.Conn]bool
-	opened    int
-	served    []error
-	up        int64 // up and down are the bytes that a new stream may carry in each direction; negative means no limit
-	down      int64
-	bytesUp   atomic.Int64
-	bytesDown atomic.Int64
+	mu           sync.Mutex
+	serve        Serve
+	cut          bool
+	frozen       bool
+	conns        map[net.Conn]bool
+	opened       int
+	serveResults []error
+	up           int64 // up and down are the bytes that a new stream may carry in each direction; negative means no limit
+	down         int64
+	bytesUp      atomic.Int64
+	bytesDown    atomic.Int64
 }
 
 // NewLink returns a link whose streams are handled by serve.
@@ -70,7 +70,7 @@ func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		delete(l.conns, parent)
-		l.served = append(l.served, err)
+		l.serveResults = append(l.serveResults, err)
 	})
 	return bounded, nil
 }
@@ -131,9 +131,9 @@ func (l *Link) SetServe(serve Serve) {
 	l.serve = serve
 }
 
-// Bound makes each subsequently opened stream break after it has carried the given number of bytes up or down. A
+// LimitBytes makes each subsequently opened stream break after it has carried the given number of bytes up or down. A
 // negative number means no limit.
-func (l *Link) Bound(up, down int64) {
+func (l *Link) LimitBytes(up, down int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.up = up
@@ -154,7 +154,7 @@ func (l *Link) Opened() int {
 func (l *Link) Served() []error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return append([]error(nil), l.served...)
+	return append([]error(nil), l.serveResults...)
 }
 
 // Close ends all streams and waits for their handlers to return.
@@ -164,7 +164,7 @@ func (l *Link) Close() {
 	l.wg.Wait()
 }
 
-// boundedConn is the child's end of a stream. It counts bytes, and breaks at the limits set by Bound.
+// boundedConn is the child's end of a stream. It counts bytes, and breaks at the limits set by LimitBytes.
 type boundedConn struct {
 	net.Conn
 	link     *Link

@@ -26,7 +26,7 @@ func TestALargeBodyHoldsNothingUpAndTravelsOnce(t *testing.T) {
 			t.Error("the block list has not overtaken the rules")
 		}
 		bulk.Freeze(false)
-		bulk.Bound(-1, 200_000) // no stream carries it whole
+		bulk.LimitBytes(-1, 200_000) // no stream carries it whole
 		bulk.Drop()
 		tr.arrives(county, rules, 1, large)
 		publish(rules, []byte("a mistake"))

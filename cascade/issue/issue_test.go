@@ -364,7 +364,7 @@ func TestStatesSurviveCutsAnywhere(t *testing.T) {
 	}
 	tr.arrives(county, key, 1, []byte("b"))
 	for bound := int64(1); bound < 600; bound += 37 { // the stream breaks after so many bytes
-		tr.places[county].link.Bound(bound, -1)
+		tr.places[county].link.LimitBytes(bound, -1)
 		tr.places[county].link.Drop()
 		reason := fmt.Sprintf("told with %d bytes", bound)
 		err := tr.places[county].reporter.Report(t.Context(), Report{
@@ -378,7 +378,7 @@ func TestStatesSurviveCutsAnywhere(t *testing.T) {
 			t.Fatal(err)
 		}
 		if bound > 200 { // enough for hello and report sooner or later
-			tr.places[county].link.Bound(-1, -1)
+			tr.places[county].link.LimitBytes(-1, -1)
 			tr.places[county].link.Drop()
 			tr.until(city, reason, func(b *bbolt.Bucket) bool {
 				list, err := States(b, tr.places[city].sealer, key)

@@ -119,13 +119,13 @@ func TestWhatOvertookIsNotLost(t *testing.T) {
 			k := sister.produce(wire.ClassAlarm, 0, 1, 100)
 			mid.await(flood, 60)
 			mid.await(k, 1)
-			mid.link.Bound(up, -1)
+			mid.link.LimitBytes(up, -1)
 			mid.start()
 			for i := range 9 {
 				k = sister.produce(wire.ClassAlarm, i+1, 1, 100)
 				<-time.After(time.Second)
 			}
-			mid.link.Bound(-1, -1)
+			mid.link.LimitBytes(-1, -1)
 			top.await(k, 10)
 			top.await(flood, 60)
 			mid.awaitDelivered(k, 10)

@@ -84,10 +84,10 @@ func TestCutAtEveryPlace(t *testing.T) {
 			for i := range 30 {
 				low.produce(wire.ClassAlert, i*10, 10, 50)
 			}
-			low.link.Bound(up, down)
+			low.link.LimitBytes(up, down)
 			low.start()
 			<-time.After(10 * time.Second) // fake: enough for several sessions to break
-			low.link.Bound(-1, -1)
+			low.link.LimitBytes(-1, -1)
 			k := low.produce(wire.ClassAlert, 300, 50, 50)
 			low.awaitDelivered(k, 350)
 			top.check(county, wire.ClassAlert, 350)
