@@ -209,6 +209,7 @@ func (c *boundedConn) Read(p []byte) (int, error) {
 		return 0, io.ErrUnexpectedEOF
 	}
 	r, err := c.Conn.Read(p[:n])
+	// After a short read, give the unused bytes back to the budget, if there is a limit.
 	if unused := n - r; unused > 0 && c.down.Load() >= 0 {
 		c.down.Add(int64(unused))
 	}
