@@ -53,3 +53,10 @@ func (s Store) Dossier(key Key) (d *DocumentInfo, err error) {
 func (s Store) Kept(ref blob.Ref) (body []byte) {
 	return s.FindBody(ref)
 }
+
+// Standings is the earlier name of [Store.EvaluateTerms].
+//
+// Deprecated: Use [Store.EvaluateTerms].
+func (s Store) Standings(at Place, wanted func(kind string) bool) (all []Standing, err error) {
+	return s.EvaluateTerms(at, wanted)
+}

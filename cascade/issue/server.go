@@ -40,11 +40,11 @@ type ServerStats struct {
 // Server sends each child the documents that concern it and receives the child's state reports. Any number of sessions
 // may run at once.
 type Server struct {
-	cfg     ServerConfig
-	stats   struct{ sessions, documents, states atomic.Uint64 }
-	endings wire.Endings
-	index   index
-	limiter *rate.Limiter
+	cfg           ServerConfig
+	stats         struct{ sessions, documents, states atomic.Uint64 }
+	sessionErrors wire.Endings
+	index         index
+	limiter       *rate.Limiter
 }
 
 // The rate limit for documents, shared by all children. Without it, acknowledgements from thousands of children
@@ -69,7 +69,7 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 func (s *Server) Stats() ServerStats {
 	c := &s.stats
 	return ServerStats{
-		c.sessions.Load(), c.documents.Load(), s.endings.Refused(), c.states.Load(), s.endings.Malformed(),
+		c.sessions.Load(), c.documents.Load(), s.sessionErrors.Refused(), c.states.Load(), s.sessionErrors.Malformed(),
 	}
 }
 
@@ -77,11 +77,11 @@ func (s *Server) Stats() ServerStats {
 // wrote could deadlock with a child whose own reader is blocked writing.
 type serverSession struct {
 	*Server
-	conn         *wire.Conn
-	peer         identity.Peer
-	acks         chan uint64    // reports committed, for the writer to acknowledge
-	have         map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
-	fetchesBlobs bool           // the child fetches large bodies itself
+	conn          *wire.Conn
+	peer          identity.Peer
+	acks          chan uint64    // reports committed, for the writer to acknowledge
+	childVersions map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
+	fetchesBlobs  bool           // the child fetches large bodies itself
 
 	seenRevision uint64             // last index revision that the writer has processed
 	topologyDoc  *topology.Document // the topology for which seenRevision is valid
@@ -95,11 +95,11 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
 	ss := &serverSession{
-		Server: s,
-		conn:   wire.NewSmallConn(conn),
-		peer:   peer,
-		acks:   make(chan uint64, 1),
-		have:   map[Key]uint64{},
+		Server:        s,
+		conn:          wire.NewSmallConn(conn),
+		peer:          peer,
+		acks:          make(chan uint64, 1),
+		childVersions: map[Key]uint64{},
 	}
 	err := ss.handshake()
 	if err == nil {
@@ -118,7 +118,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 			err = sendErr
 		}
 	}
-	return s.endings.End(ss.conn, peer, err, func(st *wire.Status) wire.Message {
+	return s.sessionErrors.End(ss.conn, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.IssueDown{Body: &wire.IssueDown_End{End: st}}
 	})
 }
@@ -144,9 +144,9 @@ func (ss *serverSession) handshake() error {
 			}
 		}
 		for _, h := range hello.GetHave() {
-			ss.have[KeyOf(h)] = h.GetVersion()
+			ss.childVersions[KeyOf(h)] = h.GetVersion()
 		}
-		if len(ss.have) > wire.DocumentsMax {
+		if len(ss.childVersions) > wire.DocumentsMax {
 			return wire.Refuse(wire.CodeTooLarge, "hello.have: more than %d documents", wire.DocumentsMax)
 		}
 		more = hello.GetMore()
@@ -154,12 +154,12 @@ func (ss *serverSession) handshake() error {
 			continue
 		}
 		ss.fetchesBlobs = hello.GetBlobs()
-		mark, err := readMark(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
+		committedPosition, err := readMark(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
 		if err != nil {
 			return err
 		}
 		return ss.conn.Write(&wire.IssueDown{
-			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: mark}},
+			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: committedPosition}},
 		})
 	}
 	return nil
@@ -217,7 +217,7 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 	store := Store{ss.cfg.Ledger, ss.cfg.Sealer}
 	for _, d := range all {
 		h := d.GetHeader()
-		childVersion := ss.have[KeyOf(h)]
+		childVersion := ss.childVersions[KeyOf(h)]
 		if h.GetVersion() <= childVersion || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
 			continue
 		}
@@ -267,7 +267,7 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 		}
 		body = body[n:]
 	}
-	ss.have[KeyOf(h)] = h.GetVersion()
+	ss.childVersions[KeyOf(h)] = h.GetVersion()
 	ss.stats.documents.Add(1)
 	return nil
 }
@@ -301,7 +301,7 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 	case wire.CodeOK, wire.CodeDuplicate, wire.CodeStaleVersion:
 		return nil
 	}
-	ss.endings.Refuse()
+	ss.sessionErrors.Refuse()
 	ss.cfg.Logger.Warn("issue: a child rejected a document", "child", ss.peer.Site, "document", KeyOf(r).String(),
 		"version", r.GetVersion(), "code", r.GetCode())
 	state := &wire.DocumentState{

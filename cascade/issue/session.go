@@ -42,7 +42,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 		postponed: make(chan *wire.Document, maxPostponed),
 		wake:      make(chan struct{}, 1),
 	}
-	mark, err := s.handshake()
+	parentPosition, err := s.handshake()
 	if err != nil {
 		return false, err
 	}
@@ -55,7 +55,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 		}
 	})
 	wg.Go(func() {
-		reportErr = s.reportStates(ctx, mark)
+		reportErr = s.reportStates(ctx, parentPosition)
 		if reportErr != nil {
 			cancel()
 		}
@@ -101,14 +101,14 @@ func (s *session) sendResults(ctx context.Context) error {
 
 // handshake sends the versions that this site has, and returns the position up to which the parent has this site's
 // state log.
-func (s *session) handshake() (mark uint64, err error) {
-	have, log, last, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
+func (s *session) handshake() (parentPosition uint64, err error) {
+	have, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
 		return 0, err
 	}
 	for more := true; more; {
 		n := min(len(have), wire.HelloVersionsMax)
-		h := &wire.IssueHello{Version: wire.Version, Have: have[:n], Log: log[:], Last: last, Blobs: s.cfg.Blobs != nil}
+		h := &wire.IssueHello{Version: wire.Version, Have: have[:n], Log: logID[:], Last: lastChange, Blobs: s.cfg.Blobs != nil}
 		have = have[n:]
 		more = len(have) > 0
 		h.More = more
@@ -123,19 +123,19 @@ func (s *session) handshake() (mark uint64, err error) {
 	if end := down.GetEnd(); end != nil {
 		return 0, end.Err()
 	}
-	w := down.GetWelcome()
-	if w == nil {
+	welcome := down.GetWelcome()
+	if welcome == nil {
 		return 0, wire.Refuse(wire.CodeMalformed, "welcome: the first frame is another")
 	}
-	if _, err := wire.CheckVersion(w.GetVersion()); err != nil {
+	if _, err := wire.CheckVersion(welcome.GetVersion()); err != nil {
 		return 0, err
 	}
-	if w.GetMark() > last {
+	if welcome.GetMark() > lastChange {
 		// The parent is ahead of the local log, so the log was truncated (by restoring a backup) and its numbers refer
 		// to different changes. Resend the whole log.
 		return 0, nil
 	}
-	return w.GetMark(), nil
+	return welcome.GetMark(), nil
 }
 
 // read handles frames until the stream ends.
@@ -256,14 +256,14 @@ func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 }
 
 // reportStates sends the parent every state change after mark, including future ones, one report at a time.
-func (s *session) reportStates(ctx context.Context, mark uint64) error {
+func (s *session) reportStates(ctx context.Context, position uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()
-		report, through, err := readChanges(s.cfg.Ledger, s.cfg.Sealer, s.cfg.Tree, s.cfg.Site, mark)
+		report, through, err := readChanges(s.cfg.Ledger, s.cfg.Sealer, s.cfg.Tree, s.cfg.Site, position)
 		if err != nil {
 			return err
 		}
-		if len(report.GetStates()) == 0 && through == mark {
+		if len(report.GetStates()) == 0 && through == position {
 			select {
 			case <-changed:
 				continue
@@ -276,7 +276,7 @@ func (s *session) reportStates(ctx context.Context, mark uint64) error {
 				return err
 			}
 		}
-		mark = through
+		position = through
 	}
 }
 

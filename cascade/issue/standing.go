@@ -59,16 +59,16 @@ func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 
 // standingAt evaluates the versions from newest to oldest. It skips waiting and held versions, and stops at one that
 // ends the document for this Place.
-func (d *DocumentInfo) standingAt(at Place) Standing {
+func (d *DocumentInfo) standingAt(place Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
 		terms := TermsOf(v.GetHeader())
 		for _, ns := range []int64{terms.NotBefore, terms.NotAfter} {
-			if t := time.Unix(0, ns); t.After(at.Now) && (s.Next.IsZero() || t.Before(s.Next)) {
+			if t := time.Unix(0, ns); t.After(place.Now) && (s.Next.IsZero() || t.Before(s.Next)) {
 				s.Next = t
 			}
 		}
-		state, reason := d.evaluateVersion(v.GetHeader(), terms, at)
+		state, reason := d.evaluateVersion(v.GetHeader(), terms, place)
 		if i == 0 {
 			s.State = state
 			s.Reason = reason
@@ -85,27 +85,27 @@ func (d *DocumentInfo) standingAt(at Place) Standing {
 
 // evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
 // be in force.
-func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, at Place) (wire.State, string) {
-	held := d.Hold != nil && at.Runs != nil
+func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, place Place) (wire.State, string) {
+	held := d.Hold != nil && place.Runs != nil
 	// The version that a hold pins does not wait for its roll-out wave.
 	pinned := held && document.GetVersion() == d.Hold.Version
 	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
 	case held && document.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
-	case !pinned && !d.rolloutReached(document, terms.Rollout, at.Site):
-		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, at.Site)+1)
-	case at.Now.UnixNano() < terms.NotBefore:
+	case !pinned && !d.rolloutReached(document, terms.Rollout, place.Site):
+		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, place.Site)+1)
+	case place.Now.UnixNano() < terms.NotBefore:
 		return wire.StateWaiting, "until " + stamp(terms.NotBefore)
 	case terms.Withdrawn:
 		return wire.StateEnded, "withdrawn"
-	case terms.NotAfter != 0 && at.Now.UnixNano() >= terms.NotAfter:
+	case terms.NotAfter != 0 && place.Now.UnixNano() >= terms.NotAfter:
 		return wire.StateEnded, "expired at " + stamp(terms.NotAfter)
-	case !AppliesTo(at.Tree, document, at.Site):
+	case !AppliesTo(place.Tree, document, place.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
 	for _, need := range terms.Needs {
-		if at.Runs != nil && at.Runs(KeyOf(need)) < need.GetVersion() {
+		if place.Runs != nil && place.Runs(KeyOf(need)) < need.GetVersion() {
 			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),
 				need.GetVersion())
 		}

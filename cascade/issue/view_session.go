@@ -40,13 +40,13 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 
 // readMark returns the position up to which a child's change log is committed here, or zero if log is not the recorded
 // log ID.
-func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64, err error) {
+func readMark(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
 			return nil
 		}
 		m, err := markOf(b, child)
-		if err == nil && bytes.Equal(m.GetLog(), log) {
+		if err == nil && bytes.Equal(m.GetLog(), logID) {
 			through = m.GetThrough()
 		}
 		return err
@@ -58,7 +58,7 @@ func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64
 // and last number of its change log.
 func readHelloState(
 	l *ledger.Handle, tree *topology.Lineage, site identity.Site,
-) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
+) (have []*wire.DocumentVersion, logID [16]byte, last uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		docs, err := Documents(b)
 		if err != nil || b == nil {
@@ -74,10 +74,10 @@ func readHelloState(
 				})
 			}
 		}
-		log, last, err = logOf(b)
+		logID, last, err = logOf(b)
 		return err
 	})
-	return have, log, last, err
+	return have, logID, last, err
 }
 
 // reportBytesMax limits a report's size so that it fits in a frame.
@@ -87,20 +87,20 @@ const reportBytesMax = 256 << 10
 // that it covers. It includes only states of documents issued by sites above, because reports are meant for the
 // issuers.
 func readChanges(
-	l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, mark uint64,
+	l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, after uint64,
 ) (*wire.StateReport, uint64, error) {
 	report := &wire.StateReport{}
-	through := mark
+	through := after
 	err := l.View(func(b *bbolt.Bucket) error {
-		list, end, err := changesAfter(b, mark, wire.ReportStatesMax)
+		list, end, err := changesAfter(b, after, wire.ReportStatesMax)
 		if err != nil || b == nil {
 			return err
 		}
-		log, _, err := logOf(b)
+		logID, _, err := logOf(b)
 		if err != nil {
 			return err
 		}
-		report.Log = log[:]
+		report.Log = logID[:]
 		size := 0
 		for _, stored := range list {
 			if !tree.Above(siteOf(stored.GetState().GetIssuer()), site) {

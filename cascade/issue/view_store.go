@@ -78,8 +78,8 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	return d, err
 }
 
-// Standings evaluates the terms of every document whose kind is wanted.
-func (s Store) Standings(at Place, wanted func(kind string) bool) (all []Standing, err error) {
+// EvaluateTerms evaluates the terms of every document whose kind is wanted.
+func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
 			if !wanted(key.Kind) {

@@ -92,7 +92,7 @@ func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
 		Now:  svc.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	return svc.cfg.Documents.Standings(here, func(other string) bool { return other == kind })
+	return svc.cfg.Documents.EvaluateTerms(here, func(other string) bool { return other == kind })
 }
 
 func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSource, err error) {

@@ -172,7 +172,7 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		Now:  s.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	policies, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
+	policies, err := s.cfg.Documents.EvaluateTerms(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err
 	}

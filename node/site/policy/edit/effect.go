@@ -130,7 +130,7 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 	foundByVersion := map[version]map[string][]int{}
 	for _, site := range sites {
 		recordCovered(site, own, draft)
-		all, err := e.Rollouts.Store.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now},
+		all, err := e.Rollouts.Store.EvaluateTerms(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now},
 			func(kind string) bool { return kind == r.Kind })
 		if err != nil {
 			return err

@@ -207,7 +207,7 @@ func keyOf(k issue.Key) policy.Key {
 }
 
 func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standing, error) {
-	return mgr.cfg.Store.Standings(issue.Place{
+	return mgr.cfg.Store.EvaluateTerms(issue.Place{
 		Site: mgr.cfg.Site,
 		Tree: mgr.cfg.Tree,
 		Now:  mgr.cfg.Clock.Now(),
