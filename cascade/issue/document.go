@@ -38,8 +38,9 @@ func KeyOf(d interface {
 	return Key{identity.Site(d.GetIssuer()), d.GetKind(), d.GetName()}
 }
 
-// Digest returns the hash that the issuer signs: SM3 over every field up to the body's digest, and the terms if there
-// are any. Variable-length fields are length-prefixed, so no two documents have the same encoding.
+// Digest returns the hash that the issuer signs: SM3 over every field up to the body's digest, and over the terms (the
+// conditions on where and when the document is in force) if there are any. Variable-length fields are length-prefixed,
+// so no two documents have the same encoding.
 func Digest(d *wire.Document) [32]byte {
 	appendString := func(b []byte, s string) []byte {
 		return append(binary.BigEndian.AppendUint32(b, uint32(len(s))), s...)
@@ -139,7 +140,7 @@ func reasonAAD(s *wire.DocumentState) []byte {
 		s.GetNode())
 }
 
-// sealState returns the stored form of a state, in which the reason is encrypted.
+// sealState returns the stored form of a document's state at one site or node. The reason is encrypted in that form.
 func sealState(s Sealer, state *wire.DocumentState) *wire.StoredState {
 	stored := proto.CloneOf(state)
 	stored.Reason = ""

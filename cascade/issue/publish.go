@@ -41,7 +41,7 @@ type Draft struct {
 	Body       []byte          // up to wire.DocumentBodyBytesMax
 	Replaces   uint64          // expected newest version; Issue fails with CodeConflict on a mismatch; 0: no check
 	First      bool            // Issue fails with CodeConflict if any version exists
-	Terms      *wire.Terms     // nil: in force at once, at all targets
+	Terms      *wire.Terms     // conditions on where and when it is in force; nil: at once, at all targets
 }
 
 // Header returns a partial document with only the fields that determine its recipients: key, targets and terms.
@@ -101,6 +101,7 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 	return nil, wire.Refuse(wire.CodeConflict, "others issue %s/%s at the same time: try again", d.Kind, d.Name)
 }
 
+// sign builds and signs the header of the next version of the draft's document.
 func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	key := Key{p.cfg.Site, d.Kind, d.Name}
 	highest, err := readHighest(p.cfg.Ledger, key)

@@ -40,8 +40,9 @@ type ServerStats struct {
 // Server sends each child the documents that concern it and receives the child's state reports. Any number of sessions
 // may run at once.
 type Server struct {
-	cfg           ServerConfig
-	stats         struct{ sessions, documents, states atomic.Uint64 }
+	cfg   ServerConfig
+	stats struct{ sessions, documents, states atomic.Uint64 }
+	// sessionErrors ends failed sessions and counts refusals and malformed frames.
 	sessionErrors wire.Endings
 	index         index
 	limiter       *rate.Limiter
@@ -199,6 +200,7 @@ func (ss *serverSession) send(ctx context.Context) error {
 		}
 		ss.seenRevision = list.revision
 		select {
+		// The channel signals that the list of documents has changed.
 		case <-list.outdated:
 		case through := <-ss.acks:
 			if err := ss.acknowledge(through); err != nil {
@@ -252,6 +254,8 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 			return err
 		}
 	}
+	// A small body travels inside the header. A large one follows in chunks, unless the child fetches it itself
+	// (Detached).
 	if len(body) <= wire.DocumentChunkBytes {
 		h.Body = body
 		body = nil

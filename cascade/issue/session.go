@@ -255,7 +255,8 @@ func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 	return body, nil
 }
 
-// reportStates sends the parent every state change after mark, including future ones, one report at a time.
+// reportStates sends the parent every state change after position in this site's change log, including future ones, one
+// report at a time.
 func (s *session) reportStates(ctx context.Context, position uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()

@@ -31,7 +31,8 @@ type Standing struct {
 	Next     time.Time // when the result next changes through time alone; zero: never
 }
 
-// DocumentInfo holds a document's stored versions, roll-out progress and hold at this site.
+// DocumentInfo holds a document's stored versions, roll-out progress and hold at this site. A hold pins the site to one
+// version and keeps later ones out of force.
 type DocumentInfo struct {
 	Versions        []*wire.StoredDocument // the newest first
 	Progress        *wire.Progress         // of the latest roll-out that has recorded progress; never nil
@@ -86,6 +87,7 @@ func (d *DocumentInfo) standingAt(place Place) Standing {
 // evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
 // be in force.
 func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, place Place) (wire.State, string) {
+	// A hold applies only to the local site, which is the only one for which Runs is set.
 	held := d.Hold != nil && place.Runs != nil
 	// The version that a hold pins does not wait for its roll-out wave.
 	pinned := held && document.GetVersion() == d.Hold.Version
@@ -104,6 +106,7 @@ func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Term
 	case !AppliesTo(place.Tree, document, place.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
+	// Needs lists versions of other documents that must be in force first.
 	for _, need := range terms.Needs {
 		if place.Runs != nil && place.Runs(KeyOf(need)) < need.GetVersion() {
 			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),

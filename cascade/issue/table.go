@@ -252,6 +252,7 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 		return err
 	}
 	terms := TermsOf(doc.GetHeader())
+	// A mandatory version or a withdrawal ends any hold that pins this site to an older version.
 	if terms.Mandatory || terms.Withdrawn {
 		if err := b.Delete(holdKey(key)); err != nil {
 			return fmt.Errorf("ending a hold: %w", err)
@@ -300,6 +301,7 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	if err != nil {
 		return err
 	}
+	// Within the same change log, the mark only moves forward.
 	if bytes.Equal(mark.GetLog(), c.GetLog()) && mark.GetThrough() >= c.GetThrough() {
 		return nil
 	}
@@ -334,6 +336,7 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
+	// Limit the number of documents that are known only from state reports.
 	if newest == nil && old == nil && countDocuments(b, prefixState) >= wire.DocumentsMax {
 		return nil
 	}

@@ -214,6 +214,7 @@ func changesAfter(b *bbolt.Bucket, after uint64, limit int) (list []*wire.Stored
 		return nil, through, nil
 	}
 	cur := b.Cursor()
+	// A change key has 9 bytes: the prefix and the change number. Its value is the key of the changed state.
 	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange &&
 		len(list) < limit; k, v = cur.Next() {
 		s, err := getState(b, v)

@@ -38,8 +38,8 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 	return body, err
 }
 
-// readMark returns the position up to which a child's change log is committed here, or zero if log is not the recorded
-// log ID.
+// readMark returns the position up to which a child's change log is committed here, or zero if logID is not the
+// recorded log ID.
 func readMark(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
@@ -83,8 +83,8 @@ func readHelloState(
 // reportBytesMax limits a report's size so that it fits in a frame.
 const reportBytesMax = 256 << 10
 
-// readChanges builds a report of the state changes after position mark, and returns the position of the last change
-// that it covers. It includes only states of documents issued by sites above, because reports are meant for the
+// readChanges builds a report of the state changes that follow position after, and returns the position of the last
+// change that it covers. It includes only states of documents issued by sites above, because reports are meant for the
 // issuers.
 func readChanges(
 	l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, after uint64,

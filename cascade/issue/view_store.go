@@ -43,8 +43,8 @@ func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
 	return list, err
 }
 
-// DocumentInfo returns a document's versions, roll-out progress and hold. The result has no versions if the document
-// does not exist.
+// DocumentInfo returns a document's versions, roll-out progress and hold (a pin to one version at this site). The
+// result has no versions if the document does not exist.
 func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		d, err = s.readInfo(b, key)
@@ -66,6 +66,7 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 		}
 		d.Hold = &Hold{version, string(reason)}
 	}
+	// Roll-out progress is stored as a separate document whose kind has ProgressPrefix.
 	progress, err := Newest(b, Key{key.Issuer, ProgressPrefix + key.Kind, key.Name})
 	if err != nil {
 		return nil, err
@@ -78,7 +79,8 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	return d, err
 }
 
-// EvaluateTerms evaluates the terms of every document whose kind is wanted.
+// EvaluateTerms reports, for every document whose kind is wanted, which versions may be in force at the given site and
+// time.
 func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
