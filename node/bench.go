@@ -221,7 +221,7 @@ func (be *bench) newProducer(seed uint64) *producer {
 }
 
 // record returns a variation of a template alert, with a different time, hosts, ports and flow. An alert record has two
-// parts: journal.What describes the event, and journal.Who the parties involved.
+// parts: journal.TagEvent describes the event, and journal.TagParties the parties involved.
 func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	details, errDetails := alertcodec.DecodeAlert(template.Type, template.Parts[0].Data)
 	parties, errParties := alertcodec.DecodeAlert(template.Type, template.Parts[1].Data)
@@ -240,7 +240,7 @@ func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	for _, part := range []struct {
 		tag   journal.Tag
 		alert *wire.Alert
-	}{{journal.What, details}, {journal.Who, parties}} {
+	}{{journal.TagEvent, details}, {journal.TagParties, parties}} {
 		b, err := alertcodec.EncodeAlert(part.alert)
 		if err != nil {
 			return r, err

@@ -61,7 +61,7 @@ type Outcome uint8
 // Outcomes of an offer.
 const (
 	OfferTaken   Outcome = 1
-	OfferPassed  Outcome = 2 // duplicate, conflicting or out of order; the returned ends show which
+	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; the returned ends show which
 	OfferUnknown Outcome = 3 // the epoch is not registered at this site
 	OfferForeign Outcome = 4 // the stream of the registered epoch has a different genesis hash
 	OfferHalted  Outcome = 5 // the stream is disputed; see LaneState.Halted
@@ -162,7 +162,7 @@ func (s store) acceptOffer(stream *StreamState, o *Offer, at int64) (Outcome, er
 	}
 	taken, err := s.appendToStream(stream, &o.Entry, o.Seen, at)
 	if err != nil || !taken {
-		return OfferPassed, err
+		return OfferSkipped, err
 	}
 	return OfferTaken, nil
 }

@@ -95,7 +95,7 @@ type Formed struct {
 	Process Process // the process that numbered the batch; the record IDs may come from other processes
 	Number  uint64  // 1, 2, 3 … for each class
 	Outline
-	Lost   uint32 // number of lost records, if the batch has no records; see Void
+	Lost   uint32 // number of lost records, if the batch has no records; see EncodeEmptyBatch
 	Sealed []byte
 }
 
@@ -112,9 +112,9 @@ func (f *Formed) Encode() []byte {
 	return append(appendOutline(b, &f.Outline), f.Sealed...)
 }
 
-// Void returns an encoded batch without records. It consumes the number of a lost batch, and records a gap in place of
+// EncodeEmptyBatch returns an encoded batch without records. It consumes the number of a lost batch, and records a gap in place of
 // the lost records.
-func Void(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
+func EncodeEmptyBatch(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
 	f := Formed{Origin: origin, Class: class, Process: process, Number: number, Outline: Outline{Size: int(lost)}}
 	return f.Encode()
 }
@@ -125,7 +125,7 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	// a batch without records (see Void); its Size field holds the number of lost records
+	// a batch without records (see EncodeEmptyBatch); its Size field holds the number of lost records
 	if len(b)-r.off == outlineBytes && r.err == nil {
 		r.take(len(f.Root)+2, "nothing")
 		f.Lost = r.u32("lost")

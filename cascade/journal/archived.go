@@ -15,20 +15,20 @@ type Archive interface {
 	Holds(ctx context.Context, l Stream, seq uint64, head Hash) (bool, error)
 }
 
-// Unread is the error that an Archive returns when records are currently unreadable: their file is damaged, and no
+// UnreadableError is the error that an Archive returns when records are currently unreadable: their file is damaged, and no
 // other copy has that part. The reader should continue after them, and report them as missing.
-type Unread struct {
+type UnreadableError struct {
 	First, End uint64 // position of the first record, and the position after the last
 	Err        error
 }
 
 // Error reports the number of unreadable records and the cause.
-func (u *Unread) Error() string {
+func (u *UnreadableError) Error() string {
 	return fmt.Sprintf("%d records cannot be read: %v", u.End-u.First, u.Err)
 }
 
 // Unwrap returns the cause.
-func (u *Unread) Unwrap() error { return u.Err }
+func (u *UnreadableError) Unwrap() error { return u.Err }
 
 // Records decrypts a batch and decodes its records.
 func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {

@@ -32,11 +32,11 @@ func sample(n int) []Record {
 			Type:  "alert",
 			Parts: []Part{
 				{
-					Tag: What,
+					Tag: TagEvent,
 					Data: fmt.Appendf(nil, "signature %d of a scan, seen again and again by the sensor at the gate",
 						i%20),
 				},
-				{Tag: Who, Data: fmt.Appendf(nil, "10.0.%d.%d -> 192.0.2.1:443", i/250, i%250)},
+				{Tag: TagParties, Data: fmt.Appendf(nil, "10.0.%d.%d -> 192.0.2.1:443", i/250, i%250)},
 			},
 		}
 	}
@@ -85,7 +85,7 @@ func TestWithheldPartsKeepTheRoot(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range records {
-		records[i].Withhold(Who)
+		records[i].Withhold(TagParties)
 	}
 	masked, err := c.Form(records)
 	if err != nil {
@@ -111,8 +111,8 @@ func TestBadRecordsAreRefusedAlone(t *testing.T) {
 		"no type":       func(r *Record) { r.Type = "" },
 		"long type":     func(r *Record) { r.Type = string(make([]byte, wire.RecordTypeBytesMax+1)) },
 		"no parts":      func(r *Record) { r.Parts = nil },
-		"tags in order": func(r *Record) { r.Parts = []Part{{Tag: Who}, {Tag: What}} },
-		"too large":     func(r *Record) { r.Parts = []Part{{Tag: What, Data: make([]byte, RecordBytesMax+1)}} },
+		"tags in order": func(r *Record) { r.Parts = []Part{{Tag: TagParties}, {Tag: TagEvent}} },
+		"too large":     func(r *Record) { r.Parts = []Part{{Tag: TagEvent, Data: make([]byte, RecordBytesMax+1)}} },
 		"level":         func(r *Record) { r.Level = 5 },
 	} {
 		r := good
@@ -133,8 +133,8 @@ func TestGoldenChain(t *testing.T) {
 		Level: 3,
 		Type:  "alert",
 		Parts: []Part{
-			{Tag: What, Data: []byte("what")},
-			{Tag: Who, Data: []byte("who"), salt: bytes.Repeat([]byte{7}, saltBytes)},
+			{Tag: TagEvent, Data: []byte("what")},
+			{Tag: TagParties, Data: []byte("who"), salt: bytes.Repeat([]byte{7}, saltBytes)},
 		},
 	}
 	leaf := Leaves([]Record{r})[0]

@@ -1,7 +1,10 @@
 package journal
 
 import (
+	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"go.etcd.io/bbolt"
+	"time"
 )
 
 // LaneEnds is the earlier name of [StreamEnds].
@@ -61,3 +64,104 @@ func (i Importer) Life(epoch EpochInfo, at int64) error {
 //
 // Deprecated: Use [EpochInfo].
 type Life = EpochInfo
+
+// OfferPassed is the earlier name of [OfferSkipped].
+//
+// Deprecated: Use [OfferSkipped].
+const OfferPassed = OfferSkipped
+
+// Void is the earlier name of [EncodeEmptyBatch].
+//
+// Deprecated: Use [EncodeEmptyBatch].
+func Void(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
+	return EncodeEmptyBatch(origin, class, process, number, lost)
+}
+
+// Unread is the earlier name of [UnreadableError].
+//
+// Deprecated: Use [UnreadableError].
+type Unread = UnreadableError
+
+// Twice is the earlier name of [Ends.HasOverlap].
+//
+// Deprecated: Use [Ends.HasOverlap].
+func (e Ends) Twice() bool {
+	return e.HasOverlap()
+}
+
+// Meets is the earlier name of [Ends.Overlaps].
+//
+// Deprecated: Use [Ends.Overlaps].
+func (e Ends) Meets(l Link) bool {
+	return e.Overlaps(l)
+}
+
+// Fate is the earlier name of [DeliveryState].
+//
+// Deprecated: Use [DeliveryState].
+type Fate = DeliveryState
+
+// Doubt is the earlier name of [Uncertain].
+//
+// Deprecated: Use [Uncertain].
+const Doubt = Uncertain
+
+// FateOf is the earlier name of [DeliveryStateOf].
+//
+// Deprecated: Use [DeliveryStateOf].
+func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) DeliveryState {
+	return DeliveryStateOf(mine, theirs, l, has)
+}
+
+// What is the earlier name of [TagEvent].
+//
+// Deprecated: Use [TagEvent].
+const What = TagEvent
+
+// Who is the earlier name of [TagParties].
+//
+// Deprecated: Use [TagParties].
+const Who = TagParties
+
+// Any is the earlier name of [File.Exists].
+//
+// Deprecated: Use [File.Exists].
+func (f *File) Any() bool {
+	return f.Exists()
+}
+
+// Granted is the earlier name of [StatementGrant].
+//
+// Deprecated: Use [StatementGrant].
+const Granted = StatementGrant
+
+// Headed is the earlier name of [StatementHead].
+//
+// Deprecated: Use [StatementHead].
+const Headed = StatementHead
+
+// Receipts is the earlier name of [StatementReceipt].
+//
+// Deprecated: Use [StatementReceipt].
+const Receipts = StatementReceipt
+
+// Admits is the earlier name of [CheckGrant].
+//
+// Deprecated: Use [CheckGrant].
+func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
+	return CheckGrant(b, grant, now)
+}
+
+// AdmitsChild is the earlier name of [CheckChildGrant].
+//
+// Deprecated: Use [CheckChildGrant].
+func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
+	return CheckChildGrant(b, grant, now)
+}
+
+// Differs is the earlier name of [HeadConflicts].
+//
+// Deprecated: Use [HeadConflicts].
+func Differs(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
+	return HeadConflicts(b, l, seq, head)
+}

@@ -25,8 +25,8 @@ func (s store) applyHalt(body []byte) error {
 	if err != nil {
 		return err
 	}
-	differs, err := Differs(s.Bucket, signed.Lane, signed.Seq, signed.Head)
-	if err != nil || !differs || signed.Kind != Headed {
+	differs, err := HeadConflicts(s.Bucket, signed.Lane, signed.Seq, signed.Head)
+	if err != nil || !differs || signed.Kind != StatementHead {
 		return fmt.Errorf("halt: the head of %s at %d is not disputed: %w", signed.Lane, signed.Seq, errors.Join(err))
 	}
 	stream, err := s.streamState(signed.Lane)

@@ -100,11 +100,11 @@ func (e Ends) With(l Link) Ends {
 	return out.sorted()
 }
 
-// Twice reports whether any branches overlap, which means that two instances of the origin have continued the same
+// HasOverlap reports whether any branches overlap, which means that two instances of the origin have continued the same
 // stream.
-func (e Ends) Twice() bool {
+func (e Ends) HasOverlap() bool {
 	for i, s := range e {
-		if e[i+1:].Meets(s) {
+		if e[i+1:].Overlaps(s) {
 			return true
 		}
 	}
@@ -112,13 +112,13 @@ func (e Ends) Twice() bool {
 }
 
 // Spans reports whether one branch covers all sequence numbers of l. It does not check that they belong to the same
-// chain; see FateOf.
+// chain; see DeliveryStateOf.
 func (e Ends) Spans(l Link) bool {
 	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.First && l.Last <= link.Last })
 }
 
-// Meets reports whether any branch overlaps l.
-func (e Ends) Meets(l Link) bool {
+// Overlaps reports whether any branch overlaps l.
+func (e Ends) Overlaps(l Link) bool {
 	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.Last && l.First <= link.Last })
 }
 
@@ -141,21 +141,21 @@ func (e Ends) sorted() Ends {
 	return e
 }
 
-// Fate is the delivery state of a link, as far as its sender knows.
-type Fate uint8
+// DeliveryState is the delivery state of a link, as far as its sender knows.
+type DeliveryState uint8
 
 // Delivery states.
 const (
-	Missing Fate = iota // the parent does not hold it
-	Held                // the parent holds it
-	Doubt               // unknown; the sender must ask the parent
+	Missing   DeliveryState = iota // the parent does not hold it
+	Held                           // the parent holds it
+	Uncertain                      // unknown; the sender must ask the parent
 )
 
-// FateOf returns the delivery state of l, given this site's branches (mine) and those that the parent reported
+// DeliveryStateOf returns the delivery state of l, given this site's branches (mine) and those that the parent reported
 // (theirs). has reports whether this site holds the given head at the given sequence number. Sequence numbers alone
 // prove nothing: the parent holds l only if one of its branches ends at a head of the local branch that contains l.
-func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fate {
-	fate := Missing
+func DeliveryStateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) DeliveryState {
+	state := Missing
 	for _, their := range theirs {
 		if their.Last < l.First || their.First > l.Last {
 			continue
@@ -164,9 +164,9 @@ func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fat
 			has(their.Last, their.After) {
 			return Held
 		}
-		fate = Doubt
+		state = Uncertain
 	}
-	return fate
+	return state
 }
 
 // isSameBranch reports whether exactly one local branch spans l, and that branch reaches seq.

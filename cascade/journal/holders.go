@@ -63,7 +63,7 @@ func (s store) applyHeld(body []byte) error {
 		i := slices.Index(*holders, node)
 		switch {
 		// No trimmed segment has been announced for this run.
-		case status == nextSegmentHeld && !run.Next.Any():
+		case status == nextSegmentHeld && !run.Next.Exists():
 			continue
 		case status != segmentLost && i < 0 && len(*holders) < holdersMax:
 			*holders = append(*holders, node)

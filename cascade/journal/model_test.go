@@ -14,7 +14,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The model plays the tree with the functions the ledger uses (Take, FateOf, Next, Genesis) and nothing else: sites are
+// The model plays the tree with the functions the ledger uses (Take, DeliveryStateOf, Next, Genesis) and nothing else: sites are
 // values, lines are lists of messages. Counties are copied, restored, burnt, replaced and moved to another city; a city
 // is restored from a backup; messages are late, repeated, reordered and lost; sites give up records and leave gaps.
 // Whatever happens, in the end every record of every living county is at the province once, or in a gap.
@@ -100,7 +100,7 @@ func (s *sender) look(k modelLane) *view {
 	theirs, mine := s.to.lane(k), s.from.lane(k)
 	v := &view{ends: theirs.ends, held: map[Hash]bool{}}
 	for _, p := range mine.pieces {
-		if FateOf(mine.ends, v.ends, p.Link, mine.has) == Doubt {
+		if DeliveryStateOf(mine.ends, v.ends, p.Link, mine.has) == Uncertain {
 			v.held[p.After] = theirs.has(p.Last, p.After)
 		}
 	}
@@ -117,9 +117,9 @@ func (s *sender) next(k modelLane, newest bool, n int) (out []message) {
 	mine, seen := s.from.lane(k), v.ends.Hash()
 	var missing []piece
 	for _, p := range mine.pieces {
-		fate := FateOf(mine.ends, v.ends, p.Link, mine.has)
+		fate := DeliveryStateOf(mine.ends, v.ends, p.Link, mine.has)
 		held, asked := v.held[p.After]
-		if fate == Missing || fate == Doubt && asked && !held { // who has not asked yet does not know
+		if fate == Missing || fate == Uncertain && asked && !held { // who has not asked yet does not know
 			missing = append(missing, p)
 		}
 	}

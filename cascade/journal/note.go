@@ -10,7 +10,7 @@ import (
 )
 
 // Note is a record that a site's ledger writes itself while it applies a command, so every node writes the same bytes.
-// The record has the command's time. Its first part is What, the event itself. Its second part, tagged Who, is the
+// The record has the command's time. Its first part is What, the event itself. Its second part, tagged TagParties, is the
 // command's description of the requester, encrypted by the proposing node.
 type Note struct {
 	Origin identity.Site
@@ -34,10 +34,10 @@ func (s store) applyNote(c *ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: What, Data: n.What}}}
+	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: TagEvent, Data: n.What}}}
 	if len(c.Detail) > 0 {
 		salt := gmcrypto.SM3(c.ID[:], c.Detail) // a predictable salt is safe: the detail is already encrypted
-		rec.Parts = append(rec.Parts, Part{Tag: Who, Data: c.Detail, salt: salt[:saltBytes]})
+		rec.Parts = append(rec.Parts, Part{Tag: TagParties, Data: c.Detail, salt: salt[:saltBytes]})
 	}
 	if err := r.end(); err != nil {
 		return fmt.Errorf("note: %w", err)

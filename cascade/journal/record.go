@@ -21,8 +21,8 @@ type Tag uint8
 
 // Tags of parts.
 const (
-	What Tag = 1 // the event itself; never withheld on its own
-	Who  Tag = 2 // the parties involved: addresses, accounts, excerpts
+	TagEvent   Tag = 1 // the event itself; never withheld on its own
+	TagParties Tag = 2 // the parties involved: addresses, accounts, excerpts
 )
 
 // tagWithheld marks a part that has been replaced by its hash.
@@ -30,7 +30,7 @@ const tagWithheld = 0x80
 
 // salted reports whether parts with this tag begin with a random salt. Without it, the holder of a hash could recover
 // an address by trying all of them.
-func (t Tag) salted() bool { return t != What }
+func (t Tag) salted() bool { return t != TagEvent }
 
 // Part is a section of a record that can be withheld as a unit.
 type Part struct {

@@ -51,8 +51,8 @@ type File struct {
 	Holders []string
 }
 
-// Any reports whether f refers to a segment.
-func (f *File) Any() bool { return f.Segment != Hash{} }
+// Exists reports whether f refers to a segment.
+func (f *File) Exists() bool { return f.Segment != Hash{} }
 
 func appendFile(b []byte, segment Hash, size uint64, holders []string) []byte {
 	b = append(binary.BigEndian.AppendUint64(append(b, segment[:]...), size), byte(len(holders)))

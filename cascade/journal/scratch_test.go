@@ -14,7 +14,7 @@ func TestLeavesOfManyRecordsAreThoseOfEach(t *testing.T) {
 	for i := range records {
 		r := &records[i]
 		if i%3 == 0 {
-			r.Withhold(Who)
+			r.Withhold(TagParties)
 		}
 		what, who := r.Parts[0].digest(), r.Parts[1].digest()
 		want = append(want, gmcrypto.SM3(r.appendLeafHeader(nil), what[:], who[:]))

@@ -16,17 +16,17 @@ import (
 
 // Kinds of statements. The numbers are stored on disk and must not change.
 const (
-	Granted  byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
-	Headed   byte = 2 // a signed head: the origin had this head at this sequence number
-	Receipts byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
+	StatementGrant   byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
+	StatementHead    byte = 2 // a signed head: the origin had this head at this sequence number
+	StatementReceipt byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
 )
 
 // labels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
 // another.
 var labels = map[byte]gmcrypto.Label{
-	Granted:  "fengsui grant v1",
-	Headed:   "fengsui head v1",
-	Receipts: "fengsui receipt v1",
+	StatementGrant:   "fengsui grant v1",
+	StatementHead:    "fengsui head v1",
+	StatementReceipt: "fengsui receipt v1",
 }
 
 // Statement is a claim that a site signs about a stream. A head (the hash of the stream's chain at a sequence number)
@@ -117,7 +117,7 @@ func (s *Signed) Verify(trust Verifier) error {
 		return fmt.Errorf("signed by %s (%s), not by %s", peer.Site, peer.Role, s.By)
 	}
 	// Only the origin may sign a head. A site of a higher tier may also sign grants and receipts.
-	if s.By != s.Origin && (s.Kind == Headed || !topology.Outranks(s.By, s.Origin)) {
+	if s.By != s.Origin && (s.Kind == StatementHead || !topology.Outranks(s.By, s.Origin)) {
 		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
 	digest := gmcrypto.SM3(s.bytes())
@@ -200,14 +200,14 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 		return fmt.Errorf("vouch: %w", err)
 	}
 	for _, signed := range list { // check all statements before writing any
-		if signed.Kind == Granted && s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
+		if signed.Kind == StatementGrant && s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
 			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {
 				return err
 			}
 		}
 	}
 	for _, signed := range list {
-		if signed.Kind == Granted {
+		if signed.Kind == StatementGrant {
 			if err := s.putEpoch(signed, at); err != nil {
 				return err
 			}

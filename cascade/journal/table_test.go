@@ -136,7 +136,7 @@ func TestBudgets(t *testing.T) {
 	p := newProducer(t, 1)
 	grant := func(by, origin identity.Site, epoch uint32) error {
 		s := &Signed{
-			Statement: Statement{Kind: Granted, By: by, Lane: Stream{Origin: origin, Epoch: epoch}, Head: Hash{1}},
+			Statement: Statement{Kind: StatementGrant, By: by, Lane: Stream{Origin: origin, Epoch: epoch}, Head: Hash{1}},
 		}
 		return fsmtest.Apply(t, f, p.command(KindAttest, AttestBody(s)))[0].Err
 	}
@@ -172,7 +172,7 @@ func TestLostRecordsAreInTheBooks(t *testing.T) {
 	p := newProducer(t, 1)
 	f := fsmtest.Open(t, spec())
 	lost := uint32(GapRecordsMax + 5)
-	void := Void("440106", wire.ClassAlert, p.process, 2, lost)
+	void := EncodeEmptyBatch("440106", wire.ClassAlert, p.process, 2, lost)
 	for i, r := range fsmtest.Apply(t, f, p.append(wire.ClassAlert, 1, 3), p.command(KindAppend, void),
 		p.command(KindAppend, void), p.append(wire.ClassAlert, 3, 4)) {
 		if a, err := DecodeAnswer(r.Value); err != nil || r.Err != nil || (a.Verdict == Taken) != (i != 2) {

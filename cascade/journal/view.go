@@ -30,7 +30,7 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		}
 		list = append(list, stream)
 		// Twice reports whether branches of the stream overlap.
-		if err := stream.read(v); err != nil || !stream.Ends.Twice() {
+		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
 			return true, err
 		}
 		// Above, the ranges that the parent holds, tracks sequence numbers, so it counts a range only once where two
@@ -121,16 +121,16 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 	return list, err
 }
 
-// Admits returns an error if the epoch cannot be granted at this time, so that callers need not propose a command that
+// CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command that
 // would be refused.
-func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
+func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
 	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
 }
 
-// AdmitsChild is like Admits for a child that is enrolled at this site. It also returns the kind of command to propose,
+// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to propose,
 // which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
-func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
-	if Admits(b, grant, now) == nil {
+func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
+	if CheckGrant(b, grant, now) == nil {
 		return KindAttest, nil
 	}
 	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), true)
@@ -345,11 +345,11 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 	return total, err
 }
 
-// Differs reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
+// HeadConflicts reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
 // returns false if that cannot be decided, because seq is in a gap, has been archived, or may belong to another branch.
-func Differs(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
+func HeadConflicts(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
 	state, err := store{b}.streamState(l)
-	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.Twice() {
+	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.HasOverlap() {
 		return false, err
 	}
 	data := b.Bucket(bucketData)

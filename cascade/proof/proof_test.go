@@ -73,8 +73,8 @@ func export(t testing.TB, withhold bool) []byte {
 			for range 3 {
 				number++
 				records = append(records, journal.Record{ID: ids.Next(), Type: "alert", Parts: []journal.Part{
-					{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d", number)},
-					{Tag: journal.Who, Data: []byte("10.106.8.14")},
+					{Tag: journal.TagEvent, Data: fmt.Appendf(nil, "alert %d", number)},
+					{Tag: journal.TagParties, Data: []byte("10.106.8.14")},
 				}})
 			}
 			b, err := codec.Form(records)
@@ -85,7 +85,7 @@ func export(t testing.TB, withhold bool) []byte {
 		}
 		if withhold {
 			for i := range records {
-				records[i].Withhold(journal.Who)
+				records[i].Withhold(journal.TagParties)
 			}
 		}
 		entries, batches = append(entries, e), append(batches, records)
@@ -100,7 +100,7 @@ func export(t testing.TB, withhold bool) []byte {
 		{
 			province,
 			journal.Statement{
-				Kind: journal.Granted,
+				Kind: journal.StatementGrant,
 				By:   "440000",
 				Lane: journal.Stream{Origin: "440106", Epoch: 7},
 				Head: life,
@@ -109,11 +109,11 @@ func export(t testing.TB, withhold bool) []byte {
 		},
 		{
 			county,
-			journal.Statement{Kind: journal.Headed, By: "440106", Lane: lane, Seq: first - 1, Head: head, At: now},
+			journal.Statement{Kind: journal.StatementHead, By: "440106", Lane: lane, Seq: first - 1, Head: head, At: now},
 		},
 		{
 			province,
-			journal.Statement{Kind: journal.Receipts, By: "440000", Lane: lane, Seq: first - 1, Head: head, At: now},
+			journal.Statement{Kind: journal.StatementReceipt, By: "440000", Lane: lane, Seq: first - 1, Head: head, At: now},
 		},
 	} {
 		one, err := s.Sign(s.by)

@@ -235,7 +235,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 	if err := s.Verify(v.trust); err != nil {
 		return &Fault{Lane: s.Lane, What: "what " + s.By.String() + " signed: " + err.Error()}
 	}
-	if s.Kind == journal.Granted {
+	if s.Kind == journal.StatementGrant {
 		v.grants[s.Head] = s
 		return nil
 	}
@@ -361,7 +361,7 @@ func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 		if s.Seq != link.Last || s.Head != link.After {
 			return false
 		}
-		if s.Kind == journal.Headed {
+		if s.Kind == journal.StatementHead {
 			stream.Signed = max(stream.Signed, s.Seq)
 		} else {
 			stream.Receipts = append(stream.Receipts, Receipt{s.By, s.Seq, time.Unix(0, s.At).UTC()})

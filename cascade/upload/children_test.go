@@ -20,7 +20,7 @@ func TestEnrolledChildDeliversBeyondTheBudgetOfOrigins(t *testing.T) {
 		for i := range journal.OriginsMax + 1 {
 			about := journal.Stream{Origin: identity.Site(fmt.Sprintf("4401%02d%02d", 20+i/99, 1+i%99)), Epoch: 1}
 			grant, err := journal.Statement{
-				Kind: journal.Granted,
+				Kind: journal.StatementGrant,
 				By:   city,
 				Lane: about,
 				At:   time.Now().UnixNano(),

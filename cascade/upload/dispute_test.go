@@ -26,7 +26,7 @@ func TestADisputedLaneIsHalted(t *testing.T) {
 
 		sign := func(head journal.Hash) *journal.Signed {
 			v, err := journal.Statement{
-				Kind: journal.Headed,
+				Kind: journal.StatementHead,
 				By:   county,
 				Lane: k,
 				Seq:  3,
@@ -91,7 +91,7 @@ func TestWhatIsNoDispute(t *testing.T) {
 		top.await(k, 6)
 		halt := func(seq uint64, head journal.Hash) error {
 			v, err := journal.Statement{
-				Kind: journal.Headed,
+				Kind: journal.StatementHead,
 				By:   county,
 				Lane: k,
 				Seq:  seq,

@@ -88,7 +88,7 @@ func (s *session) sendHeads() error {
 		for _, branch := range stream.delivered {
 			if branch.Last == last {
 				due = append(due, journal.Statement{
-					Kind: journal.Headed,
+					Kind: journal.StatementHead,
 					By:   s.cfg.Origin,
 					Lane: stream.Lane,
 					Seq:  last,
@@ -156,7 +156,7 @@ func (s *session) verifyStatement(statement *wire.Statement, kind byte) (*journa
 
 // handleGrant verifies the parent's grant for an epoch and queues it for storage.
 func (s *session) handleGrant(stream *streamState, statement *wire.Statement) error {
-	grant, err := s.verifyStatement(statement, journal.Granted)
+	grant, err := s.verifyStatement(statement, journal.StatementGrant)
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (s *session) handleGrant(stream *streamState, statement *wire.Statement) er
 // handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage if that head is
 // ours.
 func (s *session) handleReceipt(statement *wire.Statement) error {
-	receipt, err := s.verifyStatement(statement, journal.Receipts)
+	receipt, err := s.verifyStatement(statement, journal.StatementReceipt)
 	if err != nil {
 		return err
 	}

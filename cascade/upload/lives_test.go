@@ -289,10 +289,10 @@ func TestHeadsAndReceipts(t *testing.T) {
 			kind byte
 			by   *tier
 		}{
-			{mid, journal.Headed, low},
-			{low, journal.Receipts, mid},
-			{top, journal.Headed, low},
-			{mid, journal.Receipts, top},
+			{mid, journal.StatementHead, low},
+			{low, journal.StatementReceipt, mid},
+			{top, journal.StatementHead, low},
+			{mid, journal.StatementReceipt, top},
 		} {
 			want.at.until(func() bool { return len(vouched(want.at, want.kind)) > 0 })
 			v := vouched(want.at, want.kind)[0]

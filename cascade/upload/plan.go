@@ -89,7 +89,7 @@ func (s *session) planEntry(
 	}
 	fate := journal.Missing
 	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers.
-	if stream.parentEnds.Meets(link) {
+	if stream.parentEnds.Overlaps(link) {
 		ends, known := localEnds[e.Lane]
 		if !known {
 			info, err := readStream(s.cfg.Ledger, e.Lane)
@@ -114,7 +114,7 @@ func (s *session) planEntry(
 			p.held = append(p.held, stream)
 		}
 		return false, nil
-	case journal.Doubt:
+	case journal.Uncertain:
 		stream.phase, stream.asked = phaseAsking, []chainPoint{{link.Last, link.After}}
 		stream.skip(e.Position)
 		p.asks = append(p.asks, stream)

@@ -103,7 +103,7 @@ func (s *session) reconcileStream(stream *streamState, theirs journal.Ends) erro
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
 	}
-	if regressed || info.Ends.Twice() { // if branches overlap, sequence numbers do not show which one was delivered
+	if regressed || info.Ends.HasOverlap() { // if branches overlap, sequence numbers do not show which one was delivered
 		stream.delivered = nil
 		// Examine the whole journal again, from its first position.
 		stream.skip(1)

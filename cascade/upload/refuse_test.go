@@ -183,7 +183,7 @@ func TestAHeadAheadOfTheReplicaIsNotDropped(t *testing.T) {
 		mid, low := newTier(t, city), newTier(t, county)
 		lane := low.produce(wire.ClassAlert, 0, 1, 50)
 		head, err := journal.Statement{
-			Kind: journal.Headed,
+			Kind: journal.StatementHead,
 			By:   county,
 			Lane: lane,
 			Seq:  1,
@@ -224,7 +224,7 @@ func TestHeadsWaitForTheirTurn(t *testing.T) {
 		mid.await(lane, 1)
 		low.stop()
 		head, err := journal.Statement{
-			Kind: journal.Headed,
+			Kind: journal.StatementHead,
 			By:   county,
 			Lane: lane,
 			Seq:  1,

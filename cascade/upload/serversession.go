@@ -234,7 +234,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			switch outcome {
 			case journal.OfferTaken:
 				ss.stats.records.Add(uint64(offers[i].Records))
-			case journal.OfferPassed:
+			case journal.OfferSkipped:
 				ss.stats.passed.Add(1)
 			case journal.OfferHalted:
 				ss.endings.Refuse()
@@ -340,7 +340,7 @@ func (ss *serverSession) handleAsk(ctx context.Context, ask *wire.UploadAsk) err
 
 // handleHead stores a head signed by the origin, if it matches the chain held here, and replies with a receipt.
 func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) error {
-	if head.Kind != journal.Headed || head.Class != ss.class || !ss.mayInspect(head.Origin) {
+	if head.Kind != journal.StatementHead || head.Class != ss.class || !ss.mayInspect(head.Origin) {
 		return wire.Refuse(wire.CodeMalformed, "head: a statement of kind %d about lane %s", head.Kind, head.Lane)
 	}
 	if !ss.mayUpload(head.Origin) {
@@ -360,7 +360,7 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 		return nil
 	}
 	receipt, err := journal.Statement{
-		Kind: journal.Receipts,
+		Kind: journal.StatementReceipt,
 		By:   ss.cfg.Site,
 		Lane: head.Lane,
 		Seq:  head.Seq,
@@ -507,7 +507,7 @@ func (ss *serverSession) ensureEpoch(
 	if info.Origin == ss.peer.Site {
 		about := journal.Stream{Origin: info.Origin, Epoch: info.Epoch}
 		grant, err = journal.Statement{
-			Kind: journal.Granted,
+			Kind: journal.StatementGrant,
 			By:   ss.cfg.Site,
 			Lane: about,
 			Head: epochID,
@@ -518,7 +518,7 @@ func (ss *serverSession) ensureEpoch(
 	} else if grant, err = journal.DecodeSigned(announced.GetGrant().GetSigned()); err == nil {
 		if err = grant.Verify(ss.cfg.Trust); err != nil {
 			err = wire.Refuse(wire.CodeSignature, "its grant: %w", err)
-		} else if grant.Kind != journal.Granted || grant.Origin != info.Origin || grant.Epoch != info.Epoch ||
+		} else if grant.Kind != journal.StatementGrant || grant.Origin != info.Origin || grant.Epoch != info.Epoch ||
 			grant.Head != epochID {
 			err = wire.Refuse(wire.CodeMalformed, "the grant is for another life")
 		} else if !ss.cfg.Tree.Carried(grant.By, info.Origin) {

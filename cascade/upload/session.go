@@ -338,7 +338,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 		}
 		s.skipRun(page.Away, from, err)
 		from = page.Away.End()
-		if unreadErr, ok := errors.AsType[*journal.Unread](err); ok {
+		if unreadErr, ok := errors.AsType[*journal.UnreadableError](err); ok {
 			from = unreadErr.End
 		}
 	}

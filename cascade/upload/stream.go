@@ -57,17 +57,17 @@ func (s *streamState) skip(position uint64) {
 
 // classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. localEnds
 // lists the branches that this site holds.
-func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.Fate {
-	fate := journal.FateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
+func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.DeliveryState {
+	fate := journal.DeliveryStateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
 		return s.ownHeads[head]
 	})
-	if fate != journal.Doubt {
+	if fate != journal.Uncertain {
 		return fate
 	}
 	held, known := s.heldByParent[link.After]
 	switch {
 	case !known:
-		return journal.Doubt
+		return journal.Uncertain
 	case held:
 		return journal.Held
 	}

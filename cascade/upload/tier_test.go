@@ -216,7 +216,7 @@ func record(site identity.Site, class wire.Class, i, size int) journal.Record {
 		ID:    journal.ID(sum[:16]),
 		At:    1_700_000_000_000_000_000 + int64(i),
 		Type:  "alert",
-		Parts: []journal.Part{{Tag: journal.What, Data: payload}},
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}},
 	}
 }
 

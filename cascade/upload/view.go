@@ -141,7 +141,7 @@ func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state 
 		if err != nil {
 			return err
 		}
-		differs, err = journal.Differs(b, s.Lane, s.Seq, s.Head)
+		differs, err = journal.HeadConflicts(b, s.Lane, s.Seq, s.Head)
 		return err
 	})
 	return differs, state, err
@@ -160,9 +160,9 @@ func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, er
 func checkGrant(handle *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
 	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
 		if child {
-			kind, refused = journal.AdmitsChild(b, grant, time.Now())
+			kind, refused = journal.CheckChildGrant(b, grant, time.Now())
 		} else {
-			kind, refused = journal.KindAttest, journal.Admits(b, grant, time.Now())
+			kind, refused = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
 		}
 		return nil
 	}); err != nil {
@@ -175,12 +175,12 @@ func checkGrant(handle *ledger.Handle, grant *journal.Signed, child bool) (kind 
 // because the parent may hold the other one.
 func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
 	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
-		list, err := journal.Statements(b, journal.Headed, stream)
+		list, err := journal.Statements(b, journal.StatementHead, stream)
 		if err != nil {
 			return err
 		}
 		state, err := journal.StreamOf(b, stream)
-		if err == nil && len(list) > 0 && !state.Ends.Twice() {
+		if err == nil && len(list) > 0 && !state.Ends.HasOverlap() {
 			newest = list[len(list)-1]
 		}
 		return err

@@ -165,10 +165,10 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		ID:    c.ID,
 		At:    c.At.UnixNano(),
 		Type:  Type,
-		Parts: []journal.Part{{Tag: journal.What, Data: line}},
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: line}},
 	}
 	if c.Detail != nil {
-		record.Parts = append(record.Parts, journal.Part{Tag: journal.Who, Data: c.Detail})
+		record.Parts = append(record.Parts, journal.Part{Tag: journal.TagParties, Data: c.Detail})
 	}
 	if !r.cfg.Spool(record) {
 		return errors.New("the spool is full")

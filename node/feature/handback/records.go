@@ -203,7 +203,7 @@ func (c *collector) read(r io.Reader) error {
 // addHead keeps a chain head if one of this site's own keys has signed it, and ignores it otherwise.
 func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
-	if err == nil && h.Kind == journal.Headed &&
+	if err == nil && h.Kind == journal.StatementHead &&
 		slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool {
 			return h.Verify(ownKeyVerifier{c.site, k}) == nil
 		}) {
@@ -232,7 +232,7 @@ func (c *collector) addBatch(b *batch) error {
 		if r.Type != audit.Type && r.Type != directory.RecordType || len(r.Parts) == 0 {
 			continue
 		}
-		r.Parts = []journal.Part{{Tag: journal.What, Data: slices.Clone(r.Parts[0].Data)}}
+		r.Parts = []journal.Part{{Tag: journal.TagEvent, Data: slices.Clone(r.Parts[0].Data)}}
 		c.retainedBytes += 256 + len(r.Parts[0].Data)
 		if c.retainedBytes > maxRetainedBytes {
 			return errTooMuchData

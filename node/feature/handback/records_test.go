@@ -34,7 +34,7 @@ func answer(codec *journal.Codec, key *gmcrypto.PrivateKey, change func([]*batch
 			{
 				ID:    journal.ID{1, byte(i)},
 				Type:  audit.Type,
-				Parts: []journal.Part{{Tag: journal.What, Data: []byte{byte(i)}}},
+				Parts: []journal.Part{{Tag: journal.TagEvent, Data: []byte{byte(i)}}},
 			},
 		}))
 		batches = append(batches, &batch{
@@ -47,7 +47,7 @@ func answer(codec *journal.Codec, key *gmcrypto.PrivateKey, change func([]*batch
 		})
 		if head = journal.Next(head, i+1, 1, 100, b.Root); i == 1 {
 			s := journal.Statement{
-				Kind: journal.Headed,
+				Kind: journal.StatementHead,
 				By:   "440106",
 				Lane: journal.Stream{Origin: "440106", Epoch: 1, Class: wire.ClassAudit},
 				Seq:  2,

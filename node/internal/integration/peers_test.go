@@ -53,7 +53,7 @@ func (n *Node) putRecord(ctx context.Context, class wire.Class, data []byte, job
 		ID:    n.Intake.NewID(),
 		At:    time.Now().UnixNano(),
 		Type:  "course",
-		Parts: []journal.Part{{Tag: journal.What, Data: data}},
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: data}},
 	}
 	return n.Intake.Put(ctx, ingest.Record{Class: class, Record: r}, job)
 }

@@ -165,7 +165,7 @@ func TestIntelGoesUpIsAdoptedAndGoesDown(t *testing.T) {
 				r := journal.Record{
 					ID:    city.node.Intake.NewID(),
 					Type:  sharing.RecordType,
-					Parts: []journal.Part{{Tag: journal.What, Data: slices.Clone(body)}},
+					Parts: []journal.Part{{Tag: journal.TagEvent, Data: slices.Clone(body)}},
 				}
 				city.node.Intake.Offer(ingest.Record{Class: wire.ClassIntel, Record: r})
 			}))

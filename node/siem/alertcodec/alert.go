@@ -74,7 +74,7 @@ func AlertRecord(
 	for _, part := range []struct {
 		tag     journal.Tag
 		message *wire.Alert
-	}{{journal.What, detection}, {journal.Who, parties}} {
+	}{{journal.TagEvent, detection}, {journal.TagParties, parties}} {
 		b, err := EncodeAlert(part.message)
 		if err != nil {
 			return 0, r, err

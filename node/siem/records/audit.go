@@ -126,7 +126,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	report, err := proof.Verify(in, nil)
 	_ = in.Close() // never fails; ends the writer if the reader gave up
 	var fault *proof.Fault
-	var damaged *journal.Unread
+	var damaged *journal.UnreadableError
 	if writeErr := <-written; errors.As(writeErr, &fault) || errors.As(writeErr, &damaged) {
 		err = writeErr
 	} else if writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {

@@ -26,7 +26,7 @@ func (s *shelf) Around(_ context.Context, _ *journal.Run, position uint64) ([]*j
 	for i, e := range s.entries {
 		if end := e.Position + uint64(e.Records); position < end {
 			if slices.Contains(s.damaged, i) {
-				return nil, &journal.Unread{First: e.Position, End: end, Err: errors.New("a block is damaged")}
+				return nil, &journal.UnreadableError{First: e.Position, End: end, Err: errors.New("a block is damaged")}
 			}
 			return []*journal.Entry{e}, nil
 		}

@@ -19,7 +19,7 @@ func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.StreamState
 		}
 		streams = append(streams, l.LaneState)
 		for _, s := range l.signed {
-			if s.Kind == journal.Headed {
+			if s.Kind == journal.StatementHead {
 				heads = append(heads, s)
 			}
 		}

@@ -22,7 +22,7 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 	streams, err := r.streams()
 	for _, stream := range streams {
 		for _, s := range stream.signed {
-			if s.Kind == journal.Receipts {
+			if s.Kind == journal.StatementReceipt {
 				out = append(out, api.Receipt{
 					Origin:  stream.Origin.String(),
 					Epoch:   stream.Epoch,
@@ -97,7 +97,7 @@ func (r *Reader) export(
 		// records, and with a receipt for those of other sites.
 		for _, e := range stream.Ends {
 			s := journal.Statement{
-				Kind: journal.Receipts,
+				Kind: journal.StatementReceipt,
 				By:   r.cfg.Site,
 				Lane: stream.Lane,
 				Seq:  e.Last,
@@ -105,7 +105,7 @@ func (r *Reader) export(
 				At:   time.Now().UnixNano(),
 			}
 			if stream.Origin == r.cfg.Site {
-				s.Kind = journal.Headed
+				s.Kind = journal.StatementHead
 			}
 			signed, err := s.Sign(r.cfg.Signer)
 			if err != nil {
@@ -175,7 +175,7 @@ func (r *Reader) exportClass(
 			}
 			if request.Withhold {
 				for i := range records {
-					records[i].Withhold(journal.Who)
+					records[i].Withhold(journal.TagParties)
 				}
 			}
 			if err := w.Batch(e, records); err != nil {

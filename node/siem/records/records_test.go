@@ -78,7 +78,7 @@ func (s *site) add(t testing.TB, origin identity.Site, ids ...int) {
 			ID:    id,
 			Type:  alertcodec.TypeAlert,
 			At:    at,
-			Parts: []journal.Part{{Tag: journal.What, Data: payload}},
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}},
 		})
 	}
 	b, err := s.codec.Form(rs)

@@ -115,7 +115,7 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 		states, err := journal.Streams(b, 0)
 		for _, s := range states {
 			l := streamInfo{LaneState: s}
-			for _, kind := range []byte{journal.Headed, journal.Receipts} {
+			for _, kind := range []byte{journal.StatementHead, journal.StatementReceipt} {
 				signed, err := journal.Statements(b, kind, s.Lane)
 				if err != nil {
 					return err
@@ -161,7 +161,7 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			balance.Pending = 0
 		}
 		for _, s := range l.signed {
-			if s.Kind == journal.Headed {
+			if s.Kind == journal.StatementHead {
 				balance.Signed = max(balance.Signed, s.Seq)
 			}
 		}

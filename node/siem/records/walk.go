@@ -82,7 +82,7 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 // skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
 // counted, so that the caller can report an incomplete result.
 func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
-	var unread *journal.Unread
+	var unread *journal.UnreadableError
 	if !errors.As(err, &unread) {
 		return false
 	}

@@ -116,7 +116,7 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 // convert returns the record in the current format. An alert is split into the detection and the parties involved, so
 // that an export can omit the addresses.
 func (o *oldRecord) convert() journal.Record {
-	r := journal.Record{ID: o.id, At: o.at, Type: o.kind, Parts: []journal.Part{{Tag: journal.What, Data: o.payload}}}
+	r := journal.Record{ID: o.id, At: o.at, Type: o.kind, Parts: []journal.Part{{Tag: journal.TagEvent, Data: o.payload}}}
 	if o.kind != "alert" {
 		return r
 	}
@@ -139,7 +139,7 @@ func (o *oldRecord) convert() journal.Record {
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
 	r.Level, r.Parts = level, []journal.Part{
-		{Tag: journal.What, Data: detection}, journal.SaltedPart(journal.Who, parties, salt),
+		{Tag: journal.TagEvent, Data: detection}, journal.SaltedPart(journal.TagParties, parties, salt),
 	}
 	return r
 }

@@ -198,7 +198,7 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err er
 	}
 	if site := c.cred.Member.Site; stream.Origin != site {
 		grant := journal.Statement{
-			Kind: journal.Granted,
+			Kind: journal.StatementGrant,
 			By:   site,
 			Lane: journal.Stream{Origin: stream.Origin, Epoch: stream.Epoch},
 			Head: epoch.Life,

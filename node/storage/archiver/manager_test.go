@@ -122,7 +122,7 @@ func (s *site) produce(class wire.Class, batches, each int) journal.RunRef {
 				Type:  "alert",
 				Level: 2,
 				Parts: []journal.Part{
-					{Tag: journal.What, Data: fmt.Appendf(nil, "alert %d %s", s.made, strings.Repeat("x", 900))},
+					{Tag: journal.TagEvent, Data: fmt.Appendf(nil, "alert %d %s", s.made, strings.Repeat("x", 900))},
 				},
 			}
 		}
@@ -418,7 +418,7 @@ func TestGapsCloseNoRun(t *testing.T) {
 	l := journal.Stream{Origin: "44010601", Epoch: 7, Class: wire.ClassAlert}
 	grant := &journal.Signed{
 		Statement: journal.Statement{
-			Kind: journal.Granted,
+			Kind: journal.StatementGrant,
 			By:   "440106",
 			Lane: journal.Stream{Origin: l.Origin, Epoch: l.Epoch},
 			Head: life,

@@ -49,7 +49,7 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	for _, runs := range s.runs {
 		for _, r := range runs {
 			d := archive.Digest(r.Segment)
-			if r.Next.Any() {
+			if r.Next.Exists() {
 				d = archive.Digest(r.Next.Segment)
 			}
 			if known[d] != nil {
@@ -132,7 +132,7 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
 				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
 				// records of the site.
-				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.bytesByRun[r][site] > 0 &&
+				return r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0 &&
 					isProtected == protected && (r.End() <= s.delivered[class]) == delivered
 			})
 			if i >= 0 {

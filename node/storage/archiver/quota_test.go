@@ -28,7 +28,7 @@ func (s *site) child(origin identity.Site, class wire.Class) *child {
 	life := journal.Hash{1}
 	grant := &journal.Signed{
 		Statement: journal.Statement{
-			Kind: journal.Granted,
+			Kind: journal.StatementGrant,
 			By:   "440106",
 			Lane: journal.Stream{Origin: origin, Epoch: 7},
 			Head: life,
@@ -58,7 +58,7 @@ func (c *child) bring(records, bytes int) {
 			At:    c.s.now.UnixNano(),
 			Type:  "alert",
 			Level: 2,
-			Parts: []journal.Part{{Tag: journal.What, Data: data}},
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: data}},
 		}
 	}
 	b, err := c.s.codec.Form(list)
@@ -191,7 +191,7 @@ func TestANewLeaderTrimsAnew(t *testing.T) {
 	}
 	s.nodes[1].maintenance.surveyed = time.Time{}
 	s.turn(1)
-	if r := s.run(run); r.Segment == lost || r.Next.Any() || r.Given != 50 || len(r.Holders) < 2 {
+	if r := s.run(run); r.Segment == lost || r.Next.Exists() || r.Given != 50 || len(r.Holders) < 2 {
 		t.Errorf("the run is %+v", r)
 	}
 }

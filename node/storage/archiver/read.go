@@ -53,7 +53,7 @@ func unreadableError(ctx context.Context, first, end uint64, err error) error {
 	if ctx.Err() != nil {
 		return err
 	}
-	return &journal.Unread{First: first, End: end, Err: err}
+	return &journal.UnreadableError{First: first, End: end, Err: err}
 }
 
 // Around returns, in order, the entries of the block that contains position in an archived run.

@@ -105,7 +105,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			}
 			size := r.Size
 			// Next is a trimmed segment that is about to replace the current one.
-			if r.Next.Any() {
+			if r.Next.Exists() {
 				size = r.Next.Size
 			}
 			s.runs[class] = append(s.runs[class], r)

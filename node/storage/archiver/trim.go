@@ -129,7 +129,7 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	var errs []error
 	for _, runs := range s.runs {
 		for _, r := range runs {
-			if r.Next.Any() {
+			if r.Next.Exists() {
 				errs = append(errs, m.replaceTrimmedRun(ctx, r))
 			}
 		}

@@ -162,7 +162,7 @@ func record(in *Intake, class wire.Class) Record {
 		journal.Record{
 			ID:    in.NewID(),
 			Type:  "alert",
-			Parts: []journal.Part{{Tag: journal.What, Data: []byte("ET MALWARE canary")}},
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: []byte("ET MALWARE canary")}},
 		},
 	}
 }

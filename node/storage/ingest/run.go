@@ -148,7 +148,7 @@ func (r *runner) resume() {
 // placeholder returns an empty batch that uses up a number and reports lost records.
 func (r *runner) placeholder(class wire.Class, process journal.Process, number uint64, lost uint32) *batch {
 	return &batch{
-		body:        journal.Void(r.cfg.Site, class, process, number, lost),
+		body:        journal.EncodeEmptyBatch(r.cfg.Site, class, process, number, lost),
 		class:       class,
 		process:     process,
 		number:      number,
@@ -369,7 +369,7 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	}
 	r.settleJobs(b, false)
 	b.lost = uint32(b.records)
-	b.body = journal.Void(r.cfg.Site, s.class, b.process, b.number, b.lost)
+	b.body = journal.EncodeEmptyBatch(r.cfg.Site, s.class, b.process, b.number, b.lost)
 	b.records = 0
 }
 

@@ -79,7 +79,7 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 			ID:    l.m.Intake.NewID(),
 			At:    time.Now().UnixNano(),
 			Type:  sharing.RecordType,
-			Parts: []journal.Part{{Tag: journal.What, Data: body}},
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: body}},
 		}
 		if err := l.m.Intake.Put(ctx, ingest.Record{Class: class, Record: r}, &job); err != nil {
 			return err

@@ -192,7 +192,7 @@ func (j caseJournal) Append(ctx context.Context, records [][]byte) error {
 			ID:    j.m.Intake.NewID(),
 			At:    time.Now().UnixNano(),
 			Type:  archivedCase,
-			Parts: []journal.Part{{Tag: journal.What, Data: body}},
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: body}},
 		}
 		if err := j.m.Intake.Put(ctx, ingest.Record{Class: wire.ClassTicket, Record: r}, &job); err != nil {
 			return err

@@ -143,7 +143,7 @@ func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 			ID:    m.Intake.NewID(),
 			At:    time.Now().UnixNano(),
 			Type:  directory.RecordType,
-			Parts: []journal.Part{{Tag: journal.What, Data: body}},
+			Parts: []journal.Part{{Tag: journal.TagEvent, Data: body}},
 		}
 		if err := m.Intake.Put(ctx, ingest.Record{Class: wire.ClassAsset, Record: r}, &job); err != nil {
 			return err

@@ -40,7 +40,7 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 			Count:       1,
 		}))
 		b := must(codec.Form([]journal.Record{
-			{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.What, Data: payload}}},
+			{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}}},
 		}))
 		f := journal.Formed{
 			Origin:  "440106",
