@@ -10,13 +10,15 @@ import (
 )
 
 // Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent. Seen is the
-// hash of the receiver's [Ends] (the ranges of the stream that it holds) as the sender last saw them.
+// hash of the parent's [Ends] as the child last saw them. Ends lists the branches (unbroken ranges) of a stream that a
+// site holds.
 type Offer struct {
 	Entry
 	Seen Hash
 }
 
-// NewOffer returns the offer for a batch that has been received and encrypted.
+// NewOffer returns the offer for a batch that the parent has received from a child. sealed is the batch, encrypted for
+// the parent's ledger. The Lane field of an entry identifies its stream.
 func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
 		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
@@ -61,14 +63,14 @@ type Outcome uint8
 // Outcomes of an offer.
 const (
 	OfferTaken   Outcome = 1
-	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; the returned ends show which
+	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; the returned branches show which
 	OfferUnknown Outcome = 3 // the epoch is not registered at this site
 	OfferForeign Outcome = 4 // the stream of the registered epoch has a different genesis hash
 	OfferHalted  Outcome = 5 // the stream is disputed; see LaneState.Halted
 )
 
-// Accepted is the result of a KindAccept command: an outcome for each offer, and the ends of every stream that the
-// offers belong to.
+// Accepted is the result of a KindAccept command. It has an outcome for each offer. Lanes lists the branches of every
+// stream that the offers belong to.
 type Accepted struct {
 	Outcomes []Outcome
 	Lanes    []StreamEnds
@@ -81,7 +83,7 @@ type StreamEnds struct {
 }
 
 // applyAccept applies a KindAccept command. Its result, which DecodeAccepted reads, has one outcome byte per offer,
-// followed by the ends of each stream.
+// followed by the branches of each stream.
 func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	r := reader{b: body}
 	child, class := identity.Site(r.str8("child")), wire.Class(r.u8("class"))
@@ -140,6 +142,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		}
 		result = appendEnds(appendStream(result, stream.Lane), stream.Ends)
 	}
+	// The new entries were added to open runs, the journal ranges that are later archived. Close one if they have grown
+	// too large.
 	return result, s.closeLargestRun()
 }
 

@@ -26,7 +26,9 @@ const (
 	KindResume uint16 = 217 // resumes a halted stream at an operator's request
 	// KindGrant is like KindAttest, but grants an epoch to an enrolled child even if this site has already granted
 	// epochs to OriginsMax sites.
-	KindGrant     uint16 = 218
+	KindGrant uint16 = 218
+	// These kinds close a run, record its segment and which nodes hold it, drop its entries from the state, expire it,
+	// discard it, place a hold on it, and replace its segment with a trimmed one.
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
 	KindHeld      uint16 = 222
@@ -190,6 +192,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	}
 	next, verdict := mark.Take(batch.Number)
 	switch {
+	// The batch arrived before an earlier one of its process.
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
 	case verdict == Taken && batch.Lost > 0:
@@ -245,6 +248,8 @@ func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) erro
 	if err != nil {
 		return err
 	}
+	// Lane identifies the stream. e starts the stream, or continues its first branch; Ends lists the branches (unbroken
+	// ranges) held here.
 	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(own.origin, own.epoch, class, own.epochID), at
 	if len(stream.Ends) > 0 {
 		e.First, e.Before = stream.Ends[0].Last+1, stream.Ends[0].After
@@ -266,6 +271,7 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	if mark == 1 {
 		var expired [][]byte
 		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
+			// The value holds the mark and then the time of its last update, 8 bytes each.
 			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(markRetention) {
 				expired = append(expired, append([]byte(nil), k...))
 			}
@@ -301,6 +307,7 @@ func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64
 	stream.At = at
 	stream.Bytes += uint64(len(e.sealed) + len(e.plain))
 	if e.Gap != nil {
+		// Shed counts the stream's discarded records.
 		stream.Shed += uint64(e.Records)
 	}
 	return true, nil

@@ -9,14 +9,15 @@ import (
 // Archive reads entries that have been moved from the replicated state to segment files.
 type Archive interface {
 	// Around returns, in order, the entries of a dropped run that its segment stores together with the given position.
-	// If they cannot be read, the error is an *Unread that gives their range.
+	// A run is a range of entries that is archived as one segment file. If they cannot be read, the error is an
+	// *UnreadableError that gives their range.
 	Around(ctx context.Context, run *Run, position uint64) ([]*Entry, error)
 	// Holds reports whether a segment contains the given head of a stream at the given sequence number.
 	Holds(ctx context.Context, l Stream, seq uint64, head Hash) (bool, error)
 }
 
-// UnreadableError is the error that an Archive returns when records are currently unreadable: their file is damaged, and no
-// other copy has that part. The reader should continue after them, and report them as missing.
+// UnreadableError is the error that an Archive returns when records are currently unreadable: their file is damaged,
+// and no other copy has that part. The reader should continue after them, and report them as missing.
 type UnreadableError struct {
 	First, End uint64 // position of the first record, and the position after the last
 	Err        error
@@ -30,7 +31,7 @@ func (u *UnreadableError) Error() string {
 // Unwrap returns the cause.
 func (u *UnreadableError) Unwrap() error { return u.Err }
 
-// Records decrypts a batch and decodes its records.
+// Records decrypts a batch and decodes its records. Errors name the entry's stream, e.Lane.
 func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 	var list []Record
 	var err error

@@ -10,7 +10,7 @@ import (
 )
 
 // BranchesMax is the maximum number of branches of one stream that a site holds. The last one is reserved for filling
-// in the stream from below.
+// in the stream from a child site.
 const BranchesMax = wire.BranchesMax
 
 // Link is an unbroken range of a stream's hash chain: a batch, a gap, or a whole branch. Each of its two ends is a

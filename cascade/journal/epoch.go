@@ -61,6 +61,7 @@ func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, vali
 	return known, validStart, err
 }
 
+// putEpoch registers the epoch that a grant recognizes. In a grant, Head holds the epoch ID.
 func (s store) putEpoch(grant *Signed, at int64) error {
 	row, err := s.encodeStored(grant)
 	if err != nil {

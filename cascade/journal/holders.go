@@ -17,7 +17,7 @@ const (
 )
 
 // HeldBody returns the body of a KindHeld command, which reports that a node has the segments of these runs on its
-// disk, or has lost them.
+// disk, or has lost them. A run is a range of journal entries that is archived as one segment file.
 func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	if has {
 		return heldBody(node, segmentHeld, runs)
@@ -111,9 +111,11 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 			return fmt.Errorf("%x is held by %d of %d nodes: a majority must have it first", segment,
 				len(run.Next.Holders), voters)
 		}
+		// The trimmed segment becomes the current one, and Past remembers the old one for removal.
 		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size,
 			run.Next.Holders, File{}
 		for _, stretch := range list {
+			// Given counts the records that trimming has replaced with gaps.
 			run.Given += stretch.Records()
 		}
 		return s.countShed(list)
@@ -121,7 +123,7 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 }
 
 // countShed adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
-// parent does not hold.
+// parent does not hold. Lane identifies a stream, and Above lists the ranges that the parent holds.
 func (s store) countShed(list []Stretch) error {
 	for _, stretch := range list {
 		stream, err := s.streamState(stretch.Lane)

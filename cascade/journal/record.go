@@ -80,6 +80,7 @@ func (r *Record) Payload() []byte {
 func (r *Record) Check() error {
 	size := 0
 	for i := range r.Parts {
+		// Tags must be nonzero, below tagWithheld, and strictly ascending.
 		if t := r.Parts[i].Tag; t == 0 || t >= tagWithheld || i > 0 && t <= r.Parts[i-1].Tag {
 			return fmt.Errorf("record %s: part %d: tag %d is out of order or unknown", r.ID, i, t)
 		}

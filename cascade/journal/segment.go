@@ -184,6 +184,7 @@ func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 		return errors.New("a person holds it")
 	case !run.Dropped:
 		return errors.New("its records are still in the state")
+	// History and logs must be kept for the legal minimum.
 	case run.Class.History() && at-run.Newest < int64(LegalFloor):
 		return fmt.Errorf(
 			"its newest record is %d days old; T/DSAG 003-2025 §6.2 c wants history and logs kept for 6 months",
@@ -210,6 +211,7 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 		if err != nil {
 			return err
 		}
+		// Above lists the ranges that the parent holds, and Shed counts discarded records.
 		for _, missing := range subtractRanges(stretch.Link, stream.Above) {
 			if err := s.addGaps(stretch.Lane, missing, gap, at); err != nil {
 				return err

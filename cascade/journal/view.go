@@ -16,7 +16,8 @@ import (
 // The functions below read the table's bucket within one transaction. The bucket may be nil while the table is empty.
 // Their results are copies, which remain valid after the transaction.
 
-// Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch.
+// Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch. In
+// each result, Lane identifies the stream, and Ends lists its branches (unbroken ranges) held here.
 func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error) {
 	var prefix []byte
 	if class != 0 {
@@ -29,7 +30,7 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 			return false, fmt.Errorf("key of a stream: %w", err)
 		}
 		list = append(list, stream)
-		// Twice reports whether branches of the stream overlap.
+		// Only a stream with overlapping branches needs the correction below.
 		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
 			return true, err
 		}
@@ -121,14 +122,14 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 	return list, err
 }
 
-// CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command that
-// would be refused.
+// CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command
+// that would be refused. A grant is the parent's signed recognition of a child's epoch.
 func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
 	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
 }
 
-// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to propose,
-// which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
+// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to
+// propose, which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
 func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
 	if CheckGrant(b, grant, now) == nil {
 		return KindAttest, nil
