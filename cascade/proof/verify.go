@@ -31,7 +31,8 @@ type Report struct {
 	Root    gmcrypto.Fingerprint
 	Entries uint64 // batches and gaps
 	Records uint64
-	Lanes   []*StreamReport
+	// Lanes has one report for each stream in the file.
+	Lanes []*StreamReport
 }
 
 // StreamReport describes the verified content of one stream: the hash chain of one origin's records of one class in one
@@ -143,6 +144,7 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 		v.trust, v.Root = identity.NewPinned(*root), *root
 	}
 	for {
+		// A frame's header is its kind (1 byte) and the length of its content (4 bytes).
 		var header [5]byte
 		if _, err := io.ReadFull(in, header[:]); errors.Is(err, io.EOF) {
 			break
@@ -236,6 +238,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 		return &Fault{Lane: s.Lane, What: "what " + s.By.String() + " signed: " + err.Error()}
 	}
 	if s.Kind == journal.StatementGrant {
+		// A grant is the parent's recognition of an epoch, and its Head holds the epoch ID.
 		v.grants[s.Head] = s
 		return nil
 	}
