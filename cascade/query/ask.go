@@ -54,9 +54,9 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 			}
 		})
 	}
-	for _, b := range subtrees {
+	for _, subtree := range subtrees {
 		wg.Go(func() {
-			m.add(h.askChild(ctx, queryForSubtree(template, m.only, b, len(subtrees)), b.child), b.sites, b.child)
+			m.add(h.askChild(ctx, queryForSubtree(template, m.only, subtree, len(subtrees)), subtree.child), subtree.sites, subtree.child)
 		})
 	}
 	wg.Wait()
@@ -104,10 +104,10 @@ const budgetBytesPerRow = 8 << 10
 
 // queryForSubtree returns the copy of q to send to b, one of several subtrees. Each gets twice an even share of the
 // byte budget, because few use all of theirs.
-func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, branches int) *wire.Query {
+func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, subtreeCount int) *wire.Query {
 	down := withVia(q, "")
 	down.BudgetBytes = min(q.BudgetBytes,
-		max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
+		max(2*q.BudgetBytes/uint64(subtreeCount), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
 	if len(only) > 0 {
 		for _, site := range subtree.sites {
 			down.Only = append(down.Only, site.String())
@@ -155,9 +155,9 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 		return false, nil, err
 	}
 	byChild := map[identity.Site][]identity.Site{}
-	for _, p := range known {
-		if wanted(p.Site) {
-			byChild[p.Via] = append(byChild[p.Via], p.Site)
+	for _, descendant := range known {
+		if wanted(descendant.Site) {
+			byChild[descendant.Via] = append(byChild[descendant.Via], descendant.Site)
 		}
 	}
 	if !includeSelf && len(byChild) == 0 {
@@ -216,7 +216,7 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		status.Text = "it did not answer in time"
 	case errors.Is(err, ErrBehind):
 		status.Completeness, status.Code, status.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
-	case errors.Is(err, ErrCut) || ctx.Err() != nil:
+	case errors.Is(err, ErrTruncated) || ctx.Err() != nil:
 		status.Completeness = wire.Partial
 		status.Code = wire.CodeDeadline
 		status.Text = "not all records were looked through"

@@ -71,7 +71,7 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		return
 	}
 	m.sources = append(m.sources, &sourceRows{source: h.cfg.Site, rows: p.rows})
-	m.copied = map[identity.Site]uint64{}
+	m.matchesFromCopies = map[identity.Site]uint64{}
 	if aggregates != nil {
 		m.aggregates = append(m.aggregates, aggregates)
 	}
@@ -95,6 +95,6 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		if s.Text != "" {
 			note = s.Text + "; " + note
 		}
-		s.Matched, s.Text, m.copied[site] = s.Matched+n, wire.Clip(note), n
+		s.Matched, s.Text, m.matchesFromCopies[site] = s.Matched+n, wire.Clip(note), n
 	}
 }

@@ -22,13 +22,13 @@ type merger struct {
 	only siteFilter
 	tree *topology.Lineage
 
-	mu           sync.Mutex
-	sources      []*sourceRows
-	sites        map[identity.Site]*wire.SiteAnswer
-	aggregates   []*wire.Aggregates
-	copied       map[identity.Site]uint64
-	firstDropped *wire.Row // the newest row that did not fit; no older row may take its place
-	overBudget   bool      // firstDropped exceeded the byte budget, not the row limit
+	mu                sync.Mutex
+	sources           []*sourceRows
+	sites             map[identity.Site]*wire.SiteAnswer
+	aggregates        []*wire.Aggregates
+	matchesFromCopies map[identity.Site]uint64
+	firstDropped      *wire.Row // the newest row that did not fit; no older row may take its place
+	overBudget        bool      // firstDropped exceeded the byte budget, not the row limit
 }
 
 // sourceRows holds the rows of one source, newest first, and counts those taken into the answer.
@@ -147,7 +147,7 @@ func NewestFirst(a, b *wire.Row) int {
 // unused shares go to the others. A source with many rows, or with timestamps in the future, therefore cannot displace
 // the other sources.
 func (m *merger) selectRows() []*wire.Row {
-	if isPaged(m.q.GetStore()) || m.copied != nil && !m.q.GetSubtree() { // the alerts of a single site are paged too
+	if isPaged(m.q.GetStore()) || m.matchesFromCopies != nil && !m.q.GetSubtree() { // the alerts of a single site are paged too
 		return m.newestRows()
 	}
 	p := newPartialResult(m.q)
@@ -219,7 +219,7 @@ func (s *sourceRows) usedFraction(q *wire.Query) float64 {
 }
 
 func (m *merger) answer() *Answer {
-	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.selectRows(), Copied: m.copied}
+	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.selectRows(), Copied: m.matchesFromCopies}
 	for _, s := range m.sites {
 		if m.overBudget && s.GetSite() == m.firstDropped.GetOrigin() && s.GetCompleteness() == wire.Answered {
 			s.Completeness = wire.Partial
@@ -236,8 +236,8 @@ func (m *merger) answer() *Answer {
 	return out
 }
 
-// Fill merges two answers to q: an earlier one, and a later one from sites that were missing in the earlier.
-func Fill(q *wire.Query, earlier, later *Answer) *Answer {
+// MergeFollowUp merges two answers to q: an earlier one, and a later one from sites that were missing in the earlier.
+func MergeFollowUp(q *wire.Query, earlier, later *Answer) *Answer {
 	m := newMerger(q, nil)
 	byOrigin := map[string]*sourceRows{}
 	for _, a := range []*Answer{earlier, later} {

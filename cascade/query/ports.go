@@ -12,11 +12,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrCut, wrapped in a Searcher's error, means that the search stopped early. The rows and counts so far still go into
+// ErrTruncated, wrapped in a Searcher's error, means that the search stopped early. The rows and counts so far still go into
 // the answer, marked as partial.
-var ErrCut = errors.New("search ended before it had seen everything")
+var ErrTruncated = errors.New("search ended before it had seen everything")
 
-// ErrBehind is like ErrCut, for a site that has accepted events which cannot be searched yet. The error's text is shown
+// ErrBehind is like ErrTruncated, for a site that has accepted events which cannot be searched yet. The error's text is shown
 // to the requester.
 var ErrBehind = errors.New("its store is not accepting writes now")
 

@@ -226,7 +226,7 @@ func TestAsk(t *testing.T) {
 			"a search is cut short",
 			province,
 			question(county, false),
-			func(tr *tree) { tr.archives[county].fails = fmt.Errorf("%w: too many", ErrCut) },
+			func(tr *tree) { tr.archives[county].fails = fmt.Errorf("%w: too many", ErrTruncated) },
 			"0 rows of 0; 440106 partial",
 		},
 		{

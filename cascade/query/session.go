@@ -70,13 +70,13 @@ func (s *session) writeLoop(ctx context.Context) {
 }
 
 // handlePage adds a page to the result of its query. It drops the page if the query is no longer pending.
-func (s *session) handlePage(p *wire.AnswerPage) {
+func (s *session) handlePage(page *wire.AnswerPage) {
 	s.breaker.reset()
 	s.mu.Lock()
-	q := s.pending[[wire.IDBytes]byte(p.GetId())]
+	result := s.pending[[wire.IDBytes]byte(page.GetId())]
 	s.mu.Unlock()
-	if q != nil {
-		q.addPage(p)
+	if result != nil {
+		result.addPage(page)
 	}
 }
 

@@ -177,7 +177,7 @@ func (s *Service) querySites(ctx context.Context, q *Query, sites []string) erro
 	if err != nil || len(missingSites(later)) == len(later.Sites) {
 		return err
 	}
-	q.Answer = query.Fill(q.Query, q.Answer, later)
+	q.Answer = query.MergeFollowUp(q.Query, q.Answer, later)
 	q.Answer.Took = time.Since(q.Asked)
 	return s.save(ctx, q)
 }

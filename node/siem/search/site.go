@@ -183,7 +183,7 @@ func searchAlerts(
 		}
 	})
 	if errors.Is(err, records.ErrIncomplete) {
-		err = errors.Join(query.ErrCut, err)
+		err = errors.Join(query.ErrTruncated, err)
 	}
 	p.sort()
 	for _, r := range p.rows {
