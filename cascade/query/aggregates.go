@@ -118,12 +118,13 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 		return b
 	}
 	threshold := kthCount(a.Figures.Values, k)
-	if a.Figures.Rest >= max(threshold, 1) { // a value that no site reported could be in the top k
+	if a.Figures.Rest >= max(threshold, 1) { // A value that no site reported could be in the top k. It would then have at least an even share of the threshold at some site, so ask for all such values.
 		if b := requery(&wire.Figure{
 			Field: q.Figure.Field,
 			Top:   q.Figure.Top,
 			Least: max(1, threshold/uint64(len(a.Sites))),
 		}); b != nil {
+			// The new result replaces the first one, which raises or confirms the threshold.
 			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
 		}
 	}

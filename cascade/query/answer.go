@@ -70,6 +70,7 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 	rows := p.rows
 	sites := p.sites
 	aggregates := p.aggregates
+	// A result that ended before its last page carries the reason in code and text.
 	if failure == nil && !isClosed(p.complete) {
 		failure = &wire.Error{Code: p.code, Text: p.text}
 	}
@@ -87,6 +88,7 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
 	}
 	sites = truncateSites(sites)
+	// Send at least one page, even if there are no rows. A page takes its first row regardless of size.
 	for first := true; first || len(rows) > 0; first = false {
 		n, size := 0, 0
 		for n < len(rows) && n < wire.PageRowsMax && (n == 0 || size+proto.Size(rows[n]) <= wire.PageBytesMax) {
@@ -98,6 +100,7 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 		if len(rows) == 0 {
 			page.Last = true
 			page.Sites = sites
+			// Figures is the protocol's name for the aggregates.
 			page.Figures = aggregates
 		}
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: page}}); err != nil {

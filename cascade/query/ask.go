@@ -76,6 +76,8 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 // askOwnSite adds the results of this node and of the site's other nodes to m. It returns an error if this node refuses
 // the query.
 func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
+	// Others lists the site's other nodes that store their own events. A query about the nodes themselves goes to all
+	// other live nodes instead, which Living lists.
 	others := h.cfg.Others
 	if q.GetStore() == StoreNodes {
 		others = h.cfg.Living
@@ -102,8 +104,8 @@ func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
 // all of the newest rows may come from one child.
 const budgetBytesPerRow = 8 << 10
 
-// queryForSubtree returns the copy of q to send to b, one of several subtrees. Each gets twice an even share of the
-// byte budget, because few use all of theirs.
+// queryForSubtree returns the copy of q to send to subtree, which is one of subtreeCount subtrees. Each gets twice an
+// even share of the byte budget, because few use all of theirs.
 func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, subtreeCount int) *wire.Query {
 	down := withVia(q, "")
 	down.BudgetBytes = min(q.BudgetBytes,
@@ -150,6 +152,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 			scope, h.cfg.Site, where)
 	}
 	includeSelf = wanted(h.cfg.Site)
+	// Known lists every site below this one. Via is the child through which a site is reached.
 	known, err := h.cfg.Known()
 	if err != nil {
 		return false, nil, err
@@ -214,8 +217,10 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		status.Completeness = wire.Late
 		status.Code = wire.CodeDeadline
 		status.Text = "it did not answer in time"
+	// The site has accepted events that cannot be searched yet.
 	case errors.Is(err, ErrBehind):
 		status.Completeness, status.Code, status.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
+	// The search stopped early.
 	case errors.Is(err, ErrTruncated) || ctx.Err() != nil:
 		status.Completeness = wire.Partial
 		status.Code = wire.CodeDeadline
@@ -273,6 +278,7 @@ func (h *Hub) askAttachedChild(ctx context.Context, q *wire.Query, child identit
 	if s := h.session(child); s != nil {
 		return s.ask(ctx, q)
 	}
+	// A child that is a third-party platform has no session. Foreign returns its Searcher, and nil for any other child.
 	if h.cfg.Foreign == nil {
 		return nil
 	}

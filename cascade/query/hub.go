@@ -22,6 +22,7 @@ type Hub struct {
 	stats struct {
 		asked, sessions, offline, late atomic.Uint64
 	}
+	// endings notifies a peer when its stream ends, and counts the failures that peers cause.
 	endings wire.Endings
 }
 
@@ -59,6 +60,7 @@ func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) erro
 	})
 }
 
+// serveChild reads a child's hello and then keeps its session available for queries until the stream ends.
 func (h *Hub) serveChild(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
 	var hello wire.QueryUp
 	if err := conn.ReadWithin(wire.HelloTimeout, &hello); err != nil {

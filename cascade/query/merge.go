@@ -22,10 +22,12 @@ type merger struct {
 	only siteFilter
 	tree *topology.Lineage
 
-	mu                sync.Mutex
-	sources           []*sourceRows
-	sites             map[identity.Site]*wire.SiteAnswer
-	aggregates        []*wire.Aggregates
+	mu         sync.Mutex
+	sources    []*sourceRows
+	sites      map[identity.Site]*wire.SiteAnswer
+	aggregates []*wire.Aggregates
+	// matchesFromCopies counts, by site, the matches found in this site's copies of that site's alerts. It is nil
+	// unless such copies were searched, which happens only in alert queries.
 	matchesFromCopies map[identity.Site]uint64
 	firstDropped      *wire.Row // the newest row that did not fit; no older row may take its place
 	overBudget        bool      // firstDropped exceeded the byte budget, not the row limit
@@ -221,6 +223,7 @@ func (s *sourceRows) usedFraction(q *wire.Query) float64 {
 func (m *merger) answer() *Answer {
 	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.selectRows(), Copied: m.matchesFromCopies}
 	for _, s := range m.sites {
+		// The site whose row exceeded the byte budget is reported as partial.
 		if m.overBudget && s.GetSite() == m.firstDropped.GetOrigin() && s.GetCompleteness() == wire.Answered {
 			s.Completeness = wire.Partial
 			s.Code = wire.CodeTooLarge
@@ -229,6 +232,7 @@ func (m *merger) answer() *Answer {
 		out.Sites = append(out.Sites, s)
 		out.Matched += s.GetMatched()
 	}
+	// Figure is the requested aggregation, and Figures is its result.
 	if m.q.GetFigure() != nil {
 		out.Figures = mergeAggregates(m.q.Figure, m.aggregates)
 	}

@@ -84,6 +84,7 @@ func (s *session) handlePage(page *wire.AnswerPage) {
 func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 	p := newPartialResult(q)
 	sentAt := time.Now()
+	// The circuit breaker skips a peer that left the latest queries unanswered.
 	if !s.breaker.allow(sentAt) {
 		return p.end(wire.Late, wire.CodeBusy,
 			"not asked: it left the last questions unanswered, and is tried again every "+breakerCooldown.String())
