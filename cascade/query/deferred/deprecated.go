@@ -16,3 +16,8 @@ type Question = Query
 func About(body []byte) (object, action string) {
 	return DescribeCommand(body)
 }
+
+// KindKeep is the earlier name of [KindSave].
+//
+// Deprecated: Use [KindSave].
+const KindKeep = KindSave

@@ -97,7 +97,7 @@ func (s *Service) Forget(ctx context.Context, id []byte) error {
 }
 
 func (s *Service) propose(ctx context.Context, c command) error {
-	_, err := s.Ledger.ProposeJSON(ctx, KindKeep, c)
+	_, err := s.Ledger.ProposeJSON(ctx, KindSave, c)
 	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {
 		return wire.Refuse(wire.CodeConflict, "%s", refusal.Text)
 	} else if err != nil && !errors.Is(err, ledger.ErrEncoding) {

@@ -14,12 +14,12 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindKeep is the command that stores a query with its answer so far, or deletes it. The number is part of the stored
+// KindSave is the command that stores a query with its answer so far, or deletes it. The number is part of the stored
 // format.
-const KindKeep uint16 = 400
+const KindSave uint16 = 400
 
 // Kinds lists the table's command kinds.
-func Kinds() []uint16 { return []uint16{KindKeep} }
+func Kinds() []uint16 { return []uint16{KindSave} }
 
 const (
 	maxQueriesPerOwner = 16 // per user

@@ -19,7 +19,7 @@ func TestRoundsFollowEachOtherAndQuestionsAreBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		refusals[len(commands)] = refusedAs
-		commands = append(commands, ledger.Command{Kind: KindKeep, Body: body})
+		commands = append(commands, ledger.Command{Kind: KindSave, Body: body})
 	}
 	answer := []byte("sealed")
 	for id := range byte(maxQueriesPerOwner) {

@@ -110,7 +110,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Object, l.What = acts.AboutLasting(c.Body)
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
 		l.Object, l.What = issue.DescribeLocal(c.Kind, c.Body)
-	case c.Kind == deferred.KindKeep:
+	case c.Kind == deferred.KindSave:
 		l.Object, l.What = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:
 		l.Object, l.What, code = issue.DescribeCommit(c.Body, result.Value)
