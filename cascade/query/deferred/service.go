@@ -30,10 +30,11 @@ const (
 
 // Service manages the deferred queries of a site. All fields but Age are required.
 type Service struct {
-	Ledger      *ledger.Handle
-	Sealer      *gmcrypto.Sealer
-	Hub         *query.Hub
-	Online      func(context.Context) map[string]bool // reports which sites below are online
+	Ledger *ledger.Handle
+	Sealer *gmcrypto.Sealer
+	Hub    *query.Hub
+	Online func(context.Context) map[string]bool // reports which sites below are online
+	// Leads reports whether this node is the Raft leader. LeadChanged signals when that changes.
 	Leads       func() bool
 	LeadChanged func() <-chan struct{}
 	Logger      *slog.Logger
@@ -58,6 +59,7 @@ func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait tim
 		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, wait)
 	}
 	now := time.Now().UTC()
+	// End the time range now, so that sites that answer later search the same range.
 	if q.Until == 0 || q.Until > now.UnixNano() {
 		q.Until = now.UnixNano() + 1
 	}
@@ -83,6 +85,7 @@ func missingSites(a *query.Answer) (sites []string) {
 }
 
 func (s *Service) save(ctx context.Context, q *Query) error {
+	// Round is the version of the stored query. The ledger accepts only the next one.
 	q.Round, q.Missing = q.Round+1, missingSites(q.Answer)
 	plain, err := json.Marshal(q)
 	if err != nil {

@@ -38,8 +38,9 @@ const (
 
 // Head is the unencrypted metadata of a deferred query.
 type Head struct {
-	ID      []byte    `json:"id"`
-	Owner   uint32    `json:"owner"` // user ID; 0 = the command line
+	ID    []byte `json:"id"`
+	Owner uint32 `json:"owner"` // user ID; 0 = the command line
+	// The query was submitted at Asked, and waits for missing sites until Until.
 	Asked   time.Time `json:"asked"`
 	Until   time.Time `json:"until"`
 	Missing []string  `json:"missing"` // sites that have yet to answer
@@ -97,6 +98,7 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	switch {
 	case body.Round != storedRound+1:
 		return nil, errors.New("the question was cancelled or added to meanwhile")
+	// The limits apply only to a new query.
 	case storedRound == 0 && (ownerCount >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
 		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one",
 			maxQueriesPerOwner, maxQueriesPerSite)
