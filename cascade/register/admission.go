@@ -19,34 +19,34 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 // buildClaim turns an enrolment request into a command, after checking it against the channel's authenticated key and
 // this site's position in the tree.
 func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
-	var r identity.Request
+	var certRequest identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
-		return nil, r, err
+		return nil, certRequest, err
 	}
-	r, err := identity.ParseRequest(req.GetRequest())
+	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
-		return nil, r, wire.Refuse(wire.CodeMalformed, "enrol.request: %w", err)
+		return nil, certRequest, wire.Refuse(wire.CodeMalformed, "enrol.request: %w", err)
 	}
 	switch {
 	case peer.Key == nil:
-		return nil, r, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
+		return nil, certRequest, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
 	case req.Purpose == wire.PurposeSite &&
-		(r.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, r.Site) != topology.Parent):
-		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", r.Site, r.Node,
+		(certRequest.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
+		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", certRequest.Site, certRequest.Node,
 			s.cfg.Site)
-	case req.Purpose == wire.PurposeNode && (r.Node == "" || r.Site != s.cfg.Site):
-		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", r.Site, r.Node, s.cfg.Site)
+	case req.Purpose == wire.PurposeNode && (certRequest.Node == "" || certRequest.Site != s.cfg.Site):
+		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", certRequest.Site, certRequest.Node, s.cfg.Site)
 	}
 	return &wire.CommandClaim{
-		Request: req, Key: fingerprint(r.Key), ChannelKey: fingerprint(peer.Key), Site: string(r.Site), Node: r.Node,
-	}, r, nil
+		Request: req, Key: fingerprint(certRequest.Key), ChannelKey: fingerprint(peer.Key), Site: string(certRequest.Site), Node: certRequest.Node,
+	}, certRequest, nil
 }
 
 // enrol answers an enrolment request with its current state, and again when it is decided.
 func (s *Server) enrol(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func(),
 ) error {
-	cmd, r, err := s.buildClaim(peer, req)
+	cmd, certRequest, err := s.buildClaim(peer, req)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (s *Server) enrol(
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
 	onVerified()
-	if err := s.rejectFirstRelease(ctx, c, req, r); err != nil {
+	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
 		return err
 	}
 	out, err := s.propose(ctx, KindClaim, cmd)
@@ -74,11 +74,11 @@ func (s *Server) enrol(
 	s.stats.enrolments.Add(1)
 	m := out.Member
 	if s.isUnderOtherRoot(m) {
-		m, err = s.recertify(ctx, m, r, req.GetRequest())
+		m, err = s.recertify(ctx, m, certRequest, req.GetRequest())
 		if err != nil {
 			return err
 		}
-		return s.reply(c, m, r.Key)
+		return s.reply(c, m, certRequest.Key)
 	}
 	// CodeOK for a pending member means that the invite grants approval without an operator.
 	if m.State == wire.EnrolPending && out.Code == wire.CodeOK {
@@ -87,7 +87,7 @@ func (s *Server) enrol(
 			return err
 		}
 	}
-	return s.awaitDecision(ctx, c, m, r.Key)
+	return s.awaitDecision(ctx, c, m, certRequest.Key)
 }
 
 // awaitDecision sends the enrolment state to the applicant each time it changes, until the request is decided or the

@@ -70,16 +70,16 @@ func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 }
 
 // cacheSummary keeps a child's newest summary in memory while the child has a session on this node.
-func (s *Server) cacheSummary(site identity.Site, sum *wire.Summary) {
+func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.latestSummaries[site] = sum
+	s.latestSummaries[site] = summary
 }
 
 // Refresh replaces the health of the sites below with the latest values from the heartbeat sessions on this node, and
 // clears it for sites without a session. It is meant for a site that cannot commit, whose ledger holds only stale
 // reports.
-func (s *Server) Refresh(sum *wire.Summary) {
+func (s *Server) Refresh(summary *wire.Summary) {
 	reported := map[[2]string][]byte{} // keyed by child and site, so a child can report only on its own subtree
 	s.mu.Lock()
 	for child, latest := range s.latestSummaries {
@@ -90,14 +90,14 @@ func (s *Server) Refresh(sum *wire.Summary) {
 	s.mu.Unlock()
 	// The first entry is this site. Parents come before their children, so one pass finds the direct child that each
 	// site is below.
-	below := sum.Sites[1:]
-	childOf := map[string]string{}
+	below := summary.Sites[1:]
+	directChild := map[string]string{}
 	for _, x := range below {
-		childOf[x.Site] = childOf[x.Parent]
-		if x.Parent == sum.Site {
-			childOf[x.Site] = x.Site
+		directChild[x.Site] = directChild[x.Parent]
+		if x.Parent == summary.Site {
+			directChild[x.Site] = x.Site
 		}
-		x.Health = reported[[2]string{childOf[x.Site], x.Site}]
+		x.Health = reported[[2]string{directChild[x.Site], x.Site}]
 		if len(x.Health) > wire.HealthBytesMax {
 			x.Health = nil
 		}
@@ -108,9 +108,9 @@ func (s *Server) Refresh(sum *wire.Summary) {
 func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health []byte) error {
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
-	sum := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
+	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
 	if err := c.Write(&wire.RegisterUp{
-		Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: sum}},
+		Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: summary}},
 	}); err != nil {
 		return err
 	}
@@ -151,12 +151,12 @@ func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, he
 	if err != nil || m.GetLink().GetOnline() {
 		return err
 	}
-	sum := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
-	if err := readSummary(s.cfg.Ledger, sum); err != nil || bytes.Equal(sum.Sites[0].Health, health) ||
+	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
+	if err := readSummary(s.cfg.Ledger, summary); err != nil || bytes.Equal(summary.Sites[0].Health, health) ||
 		!s.summaryDue(site, s.cfg.Now(), false) {
 		return err
 	}
-	sum.Sites[0].Health = health
-	_, err = s.propose(ctx, KindSummary, sum)
+	summary.Sites[0].Health = health
+	_, err = s.propose(ctx, KindSummary, summary)
 	return err
 }

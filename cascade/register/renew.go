@@ -40,12 +40,12 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
 		return nil, err
 	}
-	r, err := identity.ParseRequest(req.GetRequest())
+	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "renew.request: %w", err)
 	}
-	if r.Site != peer.Site || r.Node != "" {
-		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, r.Site, r.Node)
+	if certRequest.Site != peer.Site || certRequest.Node != "" {
+		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, certRequest.Site, certRequest.Node)
 	}
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
 	switch {
@@ -64,9 +64,9 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	if err != nil {
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
-	next := fingerprint(r.Key)
+	nextKey := fingerprint(certRequest.Key)
 	// In a retry, the requested key is already stored but the peer still presents another one.
-	isRetry := bytes.Equal(next, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
+	isRetry := bytes.Equal(nextKey, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
 	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
 		return m.Chain, nil // a retry with the previous key: the reply was lost
 	}
@@ -75,11 +75,11 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}
-	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
+	chain, err := s.certify(ctx, certRequest, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", peer.Site, err)
 	}
-	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: next, Request: req.GetRequest()}
+	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: nextKey, Request: req.GetRequest()}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
 	}
@@ -93,15 +93,15 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 // certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
 // parent, as a WardRequest.
 func (s *Server) certify(
-	ctx context.Context, r identity.Request, req *wire.WardRequest,
+	ctx context.Context, certRequest identity.Request, req *wire.WardRequest,
 ) ([]*identity.Certificate, error) {
-	if s.cfg.Site.Above(r.Site) {
-		return s.cfg.Issuer.IssueSite(ctx, r, req.GetName())
+	if s.cfg.Site.Above(certRequest.Site) {
+		return s.cfg.Issuer.IssueSite(ctx, certRequest, req.GetName())
 	}
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
-			r.Site, err)
+			certRequest.Site, err)
 	}
 	defer wire.Bind(ctx, conn)()
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
@@ -112,7 +112,7 @@ func (s *Server) certify(
 func (s *Server) certifyMovedSite(
 	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
 ) (list [][]byte, err error) {
-	r, err := identity.ParseRequest(req.GetRequest())
+	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "ward.request: %w", err)
 	}
@@ -121,11 +121,11 @@ func (s *Server) certifyMovedSite(
 	}
 	// The peer's certificate must be current, and the request must be for a site that is below the peer in the topology
 	// document but not by its code.
-	if peer.Lapsed || r.Node != "" || peer.Site.Contains(r.Site) || !s.cfg.Tree.Above(peer.Site, r.Site) {
+	if peer.Lapsed || certRequest.Node != "" || peer.Site.Contains(certRequest.Site) || !s.cfg.Tree.Above(peer.Site, certRequest.Site) {
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
-			peer, r.Site)
+			peer, certRequest.Site)
 	}
-	chain, err := s.certify(ctx, r, req)
+	chain, err := s.certify(ctx, certRequest, req)
 	for _, c := range chain {
 		list = append(list, c.Raw())
 	}

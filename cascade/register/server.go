@@ -86,7 +86,7 @@ type Server struct {
 	urgentLimiters  map[identity.Site]*rate.Limiter // limits commits caused by changed problems
 	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
-	ends            wire.Endings
+	sessionEnds     wire.Endings
 }
 
 // enrolmentsOpenMax limits how many applicants may wait for a decision with an open stream.
@@ -120,8 +120,8 @@ func (s *Server) Stats() ServerStats {
 	c := &s.stats
 	return ServerStats{
 		Enrolments: c.enrolments.Load(),
-		Refused:    s.ends.Refused(),
-		Malformed:  s.ends.Malformed(),
+		Refused:    s.sessionEnds.Refused(),
+		Malformed:  s.sessionEnds.Malformed(),
 		Sessions:   c.sessions.Load(),
 		Open:       open,
 	}
@@ -144,7 +144,7 @@ func (s *Server) serve(
 	if err == nil {
 		err = f(ctx, c, &up)
 	}
-	return s.ends.End(c, peer, err, func(st *wire.Status) wire.Message {
+	return s.sessionEnds.End(c, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.RegisterDown{Body: &wire.RegisterDown_End{End: st}}
 	})
 }

@@ -94,14 +94,14 @@ func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*
 
 // fitSummary returns sum, or a copy trimmed to the size that a parent accepts. A site must come after its parent in
 // sum.
-func fitSummary(sum *wire.Summary) *wire.Summary {
-	if len(sum.GetSites()) < 2 || len(sum.Sites) <= wire.SummarySitesMax && proto.Size(sum) <= wire.SummaryBytesMax {
-		return sum
+func fitSummary(summary *wire.Summary) *wire.Summary {
+	if len(summary.GetSites()) < 2 || len(summary.Sites) <= wire.SummarySitesMax && proto.Size(summary) <= wire.SummaryBytesMax {
+		return summary
 	}
-	sum = proto.CloneOf(sum)
+	summary = proto.CloneOf(summary)
 	var branches []*branch
 	branchOf := map[string]*branch{}
-	for _, s := range sum.Sites[1:] {
+	for _, s := range summary.Sites[1:] {
 		b := branchOf[s.Parent]
 		if b == nil {
 			b = &branch{}
@@ -122,13 +122,13 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 		}
 		b.trim()
 	})
-	shrink(branches, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead,
+	shrink(branches, wire.SummaryBytesMax-proto.Size(summary.Sites[0])-summaryOverhead,
 		func(b *branch) int { return b.bytes }, (*branch).trim)
-	sum.Sites = sum.Sites[:1]
+	summary.Sites = summary.Sites[:1]
 	for _, p := range branches {
-		sum.Sites = append(sum.Sites, p.sites...)
+		summary.Sites = append(summary.Sites, p.sites...)
 	}
-	return sum
+	return summary
 }
 
 // shapeCommitInterval is the minimum interval between commits of a child's summary when sites, nodes or links have

@@ -182,29 +182,29 @@ func checkSite(s string) error {
 	return nil
 }
 
-func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome, error) {
-	if len(in.GetId()) != wire.IDBytes || len(in.GetVerifier()) != wire.DigestBytes || in.GetPurpose() == 0 {
-		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(in.GetId()),
-			len(in.GetVerifier()), in.GetPurpose())
+func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outcome, error) {
+	if len(invite.GetId()) != wire.IDBytes || len(invite.GetVerifier()) != wire.DigestBytes || invite.GetPurpose() == 0 {
+		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(invite.GetId()),
+			len(invite.GetVerifier()), invite.GetPurpose())
 	}
-	if err := checkSite(in.Site); err != nil {
+	if err := checkSite(invite.Site); err != nil {
 		return nil, err
 	}
-	if b.Get(inviteKey(in.Id)) != nil {
+	if b.Get(inviteKey(invite.Id)) != nil {
 		return &wire.Outcome{Code: wire.CodeOK}, nil // duplicate proposal
 	}
 	now := at.UnixNano()
-	if in.Expires <= now {
+	if invite.Expires <= now {
 		return refusal(wire.CodeInviteExpired, "the invite would have expired already"), nil
 	}
 	if full, err := evictInviteIfFull(b, now); err != nil || full != nil {
 		return full, err
 	}
-	in.Created = now
-	in.UsedBy = nil
-	in.UsedAt = 0
-	in.Withdrawn = false
-	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
+	invite.Created = now
+	invite.UsedBy = nil
+	invite.UsedAt = 0
+	invite.Withdrawn = false
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(invite.Id), invite)
 }
 
 // evictInviteIfFull deletes the oldest unusable invite if the table holds wire.InvitesMax invites. It returns a refusal
@@ -238,16 +238,16 @@ func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 }
 
 func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wire.Outcome, error) {
-	in := &wire.Invite{}
-	found, err := get(b, inviteKey(cmd.GetId()), in)
+	invite := &wire.Invite{}
+	found, err := get(b, inviteKey(cmd.GetId()), invite)
 	if err != nil {
 		return nil, err
 	}
 	if !found {
 		return refusal(wire.CodeNotFound, "no such invite"), nil
 	}
-	in.Withdrawn = true
-	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
+	invite.Withdrawn = true
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(invite.Id), invite)
 }
 
 // applyDecide changes a member from pending to approved or rejected, from rejected to approved, or from approved to
@@ -272,12 +272,12 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	}
 	if len(cmd.Invite) > 0 { // automatic approval: the invite takes the place of an operator
-		in := &wire.Invite{}
-		found, err = get(b, inviteKey(cmd.Invite), in)
+		invite := &wire.Invite{}
+		found, err = get(b, inviteKey(cmd.Invite), invite)
 		if err != nil {
 			return nil, err
 		}
-		if !found || in.Withdrawn || !in.Approved {
+		if !found || invite.Withdrawn || !invite.Approved {
 			return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil
 		}
 	}

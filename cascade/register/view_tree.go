@@ -92,9 +92,9 @@ func rank(r Report, p topology.Place) (n int) {
 }
 
 // readSummary replaces sum by the stored summary of its site, if there is one.
-func readSummary(l *ledger.Handle, sum *wire.Summary) error {
+func readSummary(l *ledger.Handle, summary *wire.Summary) error {
 	return l.View(func(b *bbolt.Bucket) error {
-		_, err := get(b, summaryKey(sum.Site), sum)
+		_, err := get(b, summaryKey(summary.Site), summary)
 		return err
 	})
 }
@@ -151,8 +151,8 @@ func readReportsOn(l *ledger.Handle, topo *topology.Document, here, site identit
 
 // Subtree is like WholeSubtree, but trims the result to the size that a parent accepts.
 func Subtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
-	sum, err := WholeSubtree(b, self, thirdParty...)
-	return fitSummary(sum), err
+	summary, err := WholeSubtree(b, self, thirdParty...)
+	return fitSummary(summary), err
 }
 
 // WholeSubtree combines this site's own state with its approved children, their link states as seen here, and the
