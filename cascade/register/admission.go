@@ -64,6 +64,7 @@ func (s *Server) enrol(
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
 	onVerified()
+	// An applicant that runs the first release of this program is too old, and is turned away here.
 	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
 		return err
 	}
@@ -73,6 +74,7 @@ func (s *Server) enrol(
 	}
 	s.stats.enrolments.Add(1)
 	m := out.Member
+	// A child that was certified before this site joined a parent needs a certificate under the current root.
 	if s.isUnderOtherRoot(m) {
 		m, err = s.recertify(ctx, m, certRequest, req.GetRequest())
 		if err != nil {

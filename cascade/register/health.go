@@ -152,6 +152,7 @@ func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, he
 		return err
 	}
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
+	// The false argument of summaryDue means that this commit is not urgent.
 	if err := readSummary(s.cfg.Ledger, summary); err != nil || bytes.Equal(summary.Sites[0].Health, health) ||
 		!s.summaryDue(site, s.cfg.Now(), false) {
 		return err

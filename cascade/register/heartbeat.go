@@ -64,6 +64,7 @@ func (h *Heartbeat) State() HeartbeatState {
 
 // Run maintains a session, reconnecting as needed, until ctx ends. It then returns nil.
 func (h *Heartbeat) Run(ctx context.Context) error {
+	// Keep runs the first function repeatedly, with backoff, and passes each session's error to the second.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		answered, err := h.runSession(ctx)
 		h.mu.Lock()

@@ -70,6 +70,7 @@ func CheckChild(l *ledger.Handle, peer identity.Peer) error {
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
 	case m.State != wire.EnrolApproved:
 		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer.Site, stateName(m.State))
+	// Chain[0] is the node's certificate, and Chain[1] is the certificate of its site.
 	case len(peer.Chain) < 2 || !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key):
 		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
 	}
@@ -103,9 +104,11 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 	if err != nil {
 		return err
 	}
-	// newest is the latest known key of the peer's site. It comes from the topology document or, if that is not more
-	// recent, from this site's record of its parent.
+	// newest is the latest known key of the peer's site, and Certified is the Unix time of its certificate. It comes
+	// from the site's Station entry in the topology document or, if that is not more recent, from this site's record of
+	// its parent.
 	isParent, newest := parent.GetSite() == string(peer.Site), topo.Station(peer.Site)
+	// Any site other than the parent must be allowed to relay this site's data, now or in the past.
 	if !isParent && !topo.Carried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}

@@ -51,6 +51,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	switch {
 	case err != nil:
 		return nil, err
+	// A standby member may connect here, but another site is its parent.
 	case m.GetState() != wire.EnrolApproved || m.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
@@ -91,13 +92,14 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 }
 
 // certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
-// parent, as a WardRequest.
+// parent as a WardRequest, which asks for a certificate on behalf of another site.
 func (s *Server) certify(
 	ctx context.Context, certRequest identity.Request, req *wire.WardRequest,
 ) ([]*identity.Certificate, error) {
 	if s.cfg.Site.Above(certRequest.Site) {
 		return s.cfg.Issuer.IssueSite(ctx, certRequest, req.GetName())
 	}
+	// cfg.Above opens a renewal stream to the parent.
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
@@ -167,6 +169,7 @@ func Renew(
 	return chain, nil
 }
 
+// requestChain sends a renewal or ward request over conn and returns the chain in the reply, without verifying it.
 func requestChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certificate, error) {
 	if err := conn.SetDeadline(time.Now().Add(wire.ReceiptTimeout)); err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)

@@ -86,7 +86,8 @@ type Server struct {
 	urgentLimiters  map[identity.Site]*rate.Limiter // limits commits caused by changed problems
 	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
-	sessionEnds     wire.Endings
+	// sessionEnds tells peers why their streams end, and counts refused and malformed requests.
+	sessionEnds wire.Endings
 }
 
 // enrolmentsOpenMax limits how many applicants may wait for a decision with an open stream.
@@ -158,7 +159,7 @@ func errWrongStream(want string) error {
 // proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		// only the first release sends heartbeats on this stream
+		// Only the first release of this program sends heartbeats on this stream, so the session is marked as too old.
 		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode {
 			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
 		}
@@ -175,6 +176,7 @@ func (s *Server) ServeHeartbeats(ctx context.Context, conn net.Conn, peer identi
 		if up.GetHeartbeat() == nil {
 			return errWrongStream("heartbeats")
 		}
+		// The false argument means that the child's release is not too old.
 		return s.serveSession(ctx, c, peer, up.GetHeartbeat(), false)
 	})
 }
@@ -269,9 +271,11 @@ func (s *Server) checkInvitable(site identity.Site) error {
 		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)
 	case topo.RoleOf(s.cfg.Site, site) != topology.Parent:
 		return wire.Refuse(wire.CodeOutOfScope, "%s is not below %s", site, s.cfg.Site)
+	// A drained site accepts no children.
 	case topo.Place(s.cfg.Site).Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s is drained, and takes no children", s.cfg.Site)
 	}
+	// Refuse a code that is already in use by a connected site below another parent.
 	reports, err := readReportsOn(s.cfg.Ledger, topo, s.cfg.Site, site)
 	for _, r := range reports {
 		if r.Parent != string(s.cfg.Site) && r.Live {
@@ -304,6 +308,7 @@ func (s *Server) Approve(ctx context.Context, d Decision) error {
 	if err != nil {
 		return err
 	}
+	// A standby member may connect here, but like a moved one it has another parent.
 	if m.State == wire.EnrolMoved || m.Standby {
 		return wire.Refuse(wire.CodeConflict, "%s has another parent: fengsui topology move, at the topmost site",
 			m.Site)

@@ -31,7 +31,8 @@ type session struct {
 }
 
 // serveSession serves a heartbeat session. It ends after silence for HeartbeatLost, a broken stream or a revocation.
-// The link is then marked offline, unless another session has taken it over.
+// The link is then marked offline, unless another session has taken it over. tooOld means that the child runs an
+// unsupported release, which is then recorded in its summaries.
 func (s *Server) serveSession(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool,
 ) error {
@@ -124,6 +125,7 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	return nil
 }
 
+// commitLink records in the ledger that this session's link to the child is online or offline.
 func (se *session) commitLink(ctx context.Context, online bool) error {
 	_, err := se.propose(ctx, KindLink, &wire.CommandLink{
 		Site:    string(se.peer.Site),
@@ -183,6 +185,7 @@ func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool
 	return true
 }
 
+// trackSession records that a session has opened or closed. Closing a child's last session drops its cached summary.
 func (s *Server) trackSession(site identity.Site, id [wire.IDBytes]byte, open bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -221,6 +224,7 @@ func (s *Server) Run(ctx context.Context) error {
 // are dead.
 const reapBatchSize = 128
 
+// reapDeadLinks marks offline every link that is recorded as online but whose session no longer exists.
 func (s *Server) reapDeadLinks(ctx context.Context) error {
 	children, err := readMembers(s.cfg.Ledger, wire.PurposeSite)
 	if err != nil {
@@ -256,6 +260,7 @@ func (s *Server) reapDeadLinks(ctx context.Context) error {
 // session, by whether that node is alive.
 func (s *Server) isLinkDead(m *wire.Member, l *wire.Link) bool {
 	if l.Node != s.cfg.Node {
+		// Leads reports whether this node is the leader.
 		return s.cfg.Leads != nil && s.cfg.Alive != nil && s.cfg.Leads() && !s.cfg.Alive(l.Node)
 	}
 	s.mu.Lock()

@@ -37,7 +37,8 @@ func strip(s *wire.SiteState, level int) {
 }
 
 // trim removes the least important data that remains. The order is: details of the sites below the child, the sites
-// listed last, details of the child, and the child itself.
+// listed last, details of the child, and the child itself. Levels 1 and 2 are passed to strip; a higher level drops
+// sites.
 func (b *branch) trim() {
 	defer b.updateSize()
 	if len(b.sites) == 1 {
@@ -51,6 +52,7 @@ func (b *branch) trim() {
 	}
 	b.descendantLevel++
 	if b.descendantLevel > 2 {
+		// Drop the last eighth of the sites, and at least one.
 		b.sites = b.sites[:len(b.sites)-max(1, len(b.sites)/8)]
 	}
 	for _, s := range b.sites[1:] {

@@ -264,6 +264,7 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
 			cmd.Node), nil
+	// Changed is the time of a key change that no operator has reviewed yet.
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
 		// an operator reviewed the key change, so the next one need not wait
 		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason)
@@ -360,8 +361,8 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 		return nil, err
 	}
 	// Chart is the version of the child's topology document. The scope is checked only if that equals this site's
-	// version. Otherwise the summary is accepted, and sites outside the child's subtree are filtered out when it is
-	// read.
+	// version: the child must be allowed to relay each listed site's data, now or in the past. Otherwise the summary is
+	// accepted, and sites outside the child's subtree are filtered out when it is read.
 	for _, x := range s.Sites {
 		if s.Sites[0].Chart == topo.Number() && !topo.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
@@ -373,6 +374,8 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, summaryKey(s.Site), s)
 }
 
+// applyParent stores the record of this site's parent. If the parent is unchanged, it keeps the original Since and the
+// more recently certified site key.
 func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, error) {
 	if err := checkSite(p.GetSite()); err != nil {
 		return nil, err

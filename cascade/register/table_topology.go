@@ -14,8 +14,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isNewerTopology reports whether a supersedes b. The root certificate's date is compared first, so a stolen key of an
-// earlier root cannot override its successor by using a high version.
+// isNewerTopology reports whether a supersedes b. A CommandChart is the stored form of a topology document, and Rooted
+// is the date of the root certificate that signed it. That date is compared first, so a stolen key of an earlier root
+// cannot override its successor by using a high version.
 func isNewerTopology(a, b *wire.CommandChart) bool {
 	return cmp.Or(cmp.Compare(a.GetRooted(), b.GetRooted()), cmp.Compare(a.GetVersion(), b.GetVersion())) > 0
 }
@@ -90,6 +91,7 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 		m.State = wire.EnrolMoved
 		m.Standby = false
 		m.Reason = "its parent is " + cmp.Or(string(place.Parent), "another")
+	// The document retires the site, and names its current or previous key.
 	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"

@@ -66,6 +66,7 @@ func VerifyTopology(
 	if err != nil {
 		return nil, nil, wire.Refuse(wire.CodeMalformed, "%w", err)
 	}
+	// The signer must be a site key with no site above it, and must be the site that the document names as the top.
 	if signer.Role != identity.RoleSite || len(signer.Path()) > 1 || signer.Site != doc.Top {
 		return nil, nil, wire.Refuse(wire.CodeIssuer, "the chart is signed by %s, not by the topmost site", signer)
 	}
@@ -120,6 +121,7 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 	if err != nil {
 		return err
 	}
+	// Rooted is the date of the signing root certificate, which takes precedence over the version.
 	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: doc.Version}
 	if !isNewerTopology(cmd, stored) {
 		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", doc.Version,

@@ -43,6 +43,7 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	})
 	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
+		// Parent is empty unless the topology document has repositioned the site.
 		reserved[m.Site] = topo.Place(identity.Site(m.Site)).Parent == ""
 	}
 	var all [][]Report
