@@ -89,8 +89,8 @@ func (r *rejections) set(stream journal.Stream, reason string) {
 	}
 }
 
-// Waits lists the classes of records that the parent currently refuses, each with the parent's reason.
-func (c *Client) Waits() (list []string) {
+// RefusalReasons lists the classes of records that the parent currently refuses, each with the parent's reason.
+func (c *Client) RefusalReasons() (list []string) {
 	c.rejections.mu.Lock()
 	defer c.rejections.mu.Unlock()
 	for stream, reason := range c.rejections.reasons {
@@ -266,8 +266,8 @@ func (a *ackBatcher) run(ctx context.Context) {
 		select {
 		case <-a.wake: // new acknowledgements are pending
 		case <-ctx.Done():
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-			a.propose(last)
+			flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+			a.propose(flushCtx)
 			cancel()
 			return
 		}
@@ -298,11 +298,11 @@ func (a *ackBatcher) isFull() bool {
 // propose records the pending acknowledgements in the ledger. Those that fail are requeued.
 func (a *ackBatcher) propose(ctx context.Context) {
 	a.mu.Lock()
-	list := a.pending
+	pending := a.pending
 	a.pending = map[wire.Class]*delivery{}
 	a.records = 0
 	a.mu.Unlock()
-	for class, d := range list {
+	for class, d := range pending {
 		// The KindAbove command records which entries the parent holds.
 		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{
 			Kind: journal.KindAbove,

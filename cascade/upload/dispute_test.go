@@ -56,7 +56,7 @@ func TestADisputedLaneIsHalted(t *testing.T) {
 		if n := top.lane(k).Produced(); n != 3 {
 			t.Errorf("%d records were taken of a halted lane", n)
 		}
-		if w := mid.client.Waits(); len(w) != 1 || !strings.Contains(w[0], "ledger resume "+k.String()) {
+		if w := mid.client.RefusalReasons(); len(w) != 1 || !strings.Contains(w[0], "ledger resume "+k.String()) {
 			t.Errorf("the city says %q", w)
 		}
 		if st := top.server.Stats(); st.Disputed != 1 {

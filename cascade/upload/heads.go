@@ -22,7 +22,7 @@ const (
 type headProgress struct {
 	seq            uint64 // sequence number of the last head sent
 	seen           uint64 // last delivered sequence number at the previous check
-	at             time.Time
+	lastDueAt      time.Time
 	awaitingOrigin bool // the origin has signed nothing newer; check again when the ledger changes
 }
 
@@ -76,12 +76,12 @@ func (s *session) sendHeads() error {
 			last <= stream.heads.seq {
 			continue
 		}
-		quiet := stream.heads.seen == last
+		idle := stream.heads.seen == last
 		stream.heads.seen = last
-		if !quiet && now.Sub(stream.heads.at) < headActiveInterval {
+		if !idle && now.Sub(stream.heads.lastDueAt) < headActiveInterval {
 			continue
 		}
-		stream.heads.at = now
+		stream.heads.lastDueAt = now
 		if stream.Origin == s.cfg.Origin {
 			stream.heads.seq = last
 		}

@@ -20,7 +20,7 @@ type sendPlan struct {
 
 // planFromCursor examines the entries of cur until they run out or the window is full. If cur has no pending entries,
 // it uses list, which was read for the position requested and begins at from.
-func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*journal.Entry) (p sendPlan) {
+func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(cur.pending) == 0 {
@@ -28,7 +28,7 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, list []*jo
 			return p // receive moved the cursor in the meantime
 		}
 		cur.next = from
-		cur.pending = list
+		cur.pending = entries
 	}
 	defer func() {
 		for _, stream := range p.held {
@@ -251,20 +251,20 @@ func (s *session) writePlan(p sendPlan) error {
 
 // ackedPosition returns the position before which the parent holds everything.
 func (s *session) ackedPosition() uint64 {
-	safe := s.low.next
+	position := s.low.next
 	if s.skipped.run != nil {
-		safe = min(safe, s.skipped.position)
+		position = min(position, s.skipped.position)
 	}
 	for i := range s.inFlight {
-		safe = min(safe, s.inFlight[i].position)
+		position = min(position, s.inFlight[i].position)
 	}
 	for _, stream := range s.streams {
 		if stream.retryFrom > 0 {
-			safe = min(safe, stream.retryFrom)
+			position = min(position, stream.retryFrom)
 		}
 		if stream.stuckAt > 0 {
-			safe = min(safe, stream.stuckAt)
+			position = min(position, stream.stuckAt)
 		}
 	}
-	return safe
+	return position
 }

@@ -91,14 +91,14 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 }
 
 // reconcileStream compares the parent's ends of a stream with the deliveries that this site has recorded.
-func (s *session) reconcileStream(stream *streamState, theirs journal.Ends) error {
+func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) error {
 	info, err := readStream(s.cfg.Ledger, stream.Lane)
 	if err != nil {
 		return err
 	}
 	// Above lists the ranges that this site has recorded as held by the parent.
 	stream.delivered = info.Above
-	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !theirs.Spans(link) })
+	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !parentEnds.Spans(link) })
 	if regressed {
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
@@ -108,24 +108,24 @@ func (s *session) reconcileStream(stream *streamState, theirs journal.Ends) erro
 		// Examine the whole journal again, from its first position.
 		stream.skip(1)
 	}
-	return s.resyncStream(stream, theirs)
+	return s.resyncStream(stream, parentEnds)
 }
 
 // resyncStream adopts the parent's ends and resumes the stream.
-func (s *session) resyncStream(stream *streamState, theirs journal.Ends) error {
-	ours, err := s.matchOwnHeads(stream.Lane, theirs)
+func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) error {
+	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
 	if err != nil {
 		s.suspendStream(stream, stream.retryFrom, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
-	stream.reset(theirs, ours)
+	stream.reset(parentEnds, isOwnHead)
 	s.rejections.set(stream.Lane, "")
-	if stream.Origin == s.cfg.Origin && slices.Contains(ours, false) {
+	if stream.Origin == s.cfg.Origin && slices.Contains(isOwnHead, false) {
 		s.suspectedForks = append(s.suspectedForks, stream)
 	}
-	if again := stream.retryFrom; again > 0 {
+	if retryFrom := stream.retryFrom; retryFrom > 0 {
 		stream.retryFrom = 0
-		s.rewind(again)
+		s.rewind(retryFrom)
 	}
 	return nil
 }

@@ -55,8 +55,8 @@ type Server struct {
 	stats struct {
 		sessions, batches, records, passed, disputed, busy, waits atomic.Uint64
 	}
-	endings wire.Endings
-	backlog *backlog.Limiter
+	terminator wire.Endings
+	backlog    *backlog.Limiter
 
 	mu       sync.Mutex
 	children map[identity.Site]*budget
@@ -82,8 +82,8 @@ func (s *Server) Stats() ServerStats {
 		Batches:   c.batches.Load(),
 		Records:   c.records.Load(),
 		Passed:    c.passed.Load(),
-		Refused:   s.endings.Refused(),
-		Malformed: s.endings.Malformed(),
+		Refused:   s.terminator.Refused(),
+		Malformed: s.terminator.Malformed(),
 		Disputed:  c.disputed.Load(),
 		Busy:      c.busy.Load(),
 		Waits:     c.waits.Load(),
@@ -136,7 +136,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 
 // end sends the peer the reason why the session ends, if the peer is still listening.
 func (ss *serverSession) end(err error) error {
-	return ss.endings.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
+	return ss.terminator.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
 		return &wire.UploadDown{Body: &wire.UploadDown_End{End: st}}
 	})
 }

@@ -213,7 +213,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
-				ss.endings.Garbled()
+				ss.terminator.Garbled()
 			}
 			answer.Refused = append(answer.Refused, in.refusal)
 			continue
@@ -237,14 +237,14 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			case journal.OfferSkipped:
 				ss.stats.passed.Add(1)
 			case journal.OfferHalted:
-				ss.endings.Refuse()
+				ss.terminator.Refuse()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
 					Reason: ss.haltedMessage(offers[i].Lane),
 				})
 			default:
-				ss.endings.Refuse()
+				ss.terminator.Refuse()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
@@ -303,16 +303,16 @@ func (ss *serverSession) handleAsk(ctx context.Context, ask *wire.UploadAsk) err
 	if !ss.mayInspect(stream.Origin) {
 		return wire.Refuse(wire.CodeOutOfScope, "ask: %s is not below %s", stream.Origin, ss.peer.Site)
 	}
-	places := make([]chainPoint, 0, len(ask.GetPlaces()))
+	points := make([]chainPoint, 0, len(ask.GetPlaces()))
 	for _, p := range ask.GetPlaces() {
-		places = append(places, chainPoint{p.GetSeq(), hashFromWire(p.GetHead())})
+		points = append(points, chainPoint{p.GetSeq(), hashFromWire(p.GetHead())})
 	}
-	held, ends, archived, err := readChainPoints(ss.cfg.Ledger, stream, places)
+	held, ends, archived, err := readChainPoints(ss.cfg.Ledger, stream, points)
 	if err != nil {
 		return err
 	}
 	code := wire.CodeOK
-	for i, p := range places {
+	for i, p := range points {
 		if archived && !held[i] && ss.cfg.Away != nil {
 			held[i], err = ss.cfg.Away.Holds(ctx, stream, p.seq, p.head)
 			if err != nil {
@@ -472,7 +472,7 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			ss.endings.Refuse()
+			ss.terminator.Refuse()
 			ss.cfg.Logger.Warn("upload: an epoch of a site was rejected", "child", ss.peer.Site,
 				"lane", stream.String(), "err", err)
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()

@@ -124,8 +124,8 @@ func (s *session) begin() error {
 		return err
 	}
 	list := make([]*streamState, 0, len(streams))
-	for _, l := range streams {
-		list = append(list, s.addStream(l))
+	for _, id := range streams {
+		list = append(list, s.addStream(id))
 	}
 	return s.sendHellos(list, true)
 }
@@ -268,9 +268,9 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	}
 	s.mu.Lock()
 	s.started = s.started || len(s.pendingHellos) == 0
-	begun := s.started
+	started := s.started
 	s.mu.Unlock()
-	if !begun {
+	if !started {
 		return false, nil // the parent has not sent its ends yet
 	}
 	progressed, err = s.sendFairShare()
@@ -404,10 +404,10 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 		return fmt.Errorf("checking stream %s: %w", stream.Lane, err)
 	}
 	s.mu.Lock()
-	theirs := stream.parentEnds
+	parentEnds := stream.parentEnds
 	s.mu.Unlock()
-	ours, err := s.matchOwnHeads(stream.Lane, theirs)
-	if err != nil || !slices.Contains(ours, false) {
+	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
+	if err != nil || !slices.Contains(isOwnHead, false) {
 		return err
 	}
 	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != stream.Epoch {
@@ -426,16 +426,16 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 }
 
 // matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
-func (s *session) matchOwnHeads(stream journal.Stream, theirs journal.Ends) ([]bool, error) {
-	places := make([]chainPoint, 0, len(theirs))
-	for _, t := range theirs {
-		places = append(places, chainPoint{t.Last, t.After})
+func (s *session) matchOwnHeads(stream journal.Stream, parentEnds journal.Ends) ([]bool, error) {
+	points := make([]chainPoint, 0, len(parentEnds))
+	for _, t := range parentEnds {
+		points = append(points, chainPoint{t.Last, t.After})
 	}
-	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, places)
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, points)
 	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}
-	for i, p := range places {
+	for i, p := range points {
 		if !held[i] {
 			held[i], err = s.cfg.Away.Holds(context.Background(), stream, p.seq, p.head)
 			if err != nil {

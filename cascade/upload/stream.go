@@ -77,14 +77,14 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 // markSent records link as sent. If link opens a new branch, seen is the hash of the ends that the parent must have to
 // accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so newer records
 // may not use the last one.
-func (s *streamState) markSent(link journal.Link, newer bool) (seen *journal.Hash, ok bool) {
+func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *journal.Hash, ok bool) {
 	extends := false
 	for _, branch := range s.parentEnds {
 		extends = extends || branch.Last+1 == link.First && branch.After == link.Before
 	}
 	var endsHash journal.Hash
 	if !extends {
-		if newer && len(s.parentEnds) >= journal.BranchesMax-1 {
+		if fromNewestCursor && len(s.parentEnds) >= journal.BranchesMax-1 {
 			return nil, false
 		}
 		endsHash = s.parentEnds.Hash()

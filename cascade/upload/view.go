@@ -113,7 +113,7 @@ func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, e
 // readChainPoints reports which of the given points of a stream are held, and returns the stream's ends from the same
 // snapshot. archived is true if some points can only be looked up in archive segments.
 func readChainPoints(
-	handle *ledger.Handle, stream journal.Stream, places []chainPoint,
+	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
 ) (held []bool, ends journal.Ends, archived bool, err error) {
 	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, stream)
@@ -121,7 +121,7 @@ func readChainPoints(
 			return err
 		}
 		ends = state.Ends
-		for _, p := range places {
+		for _, p := range points {
 			position, inArchive, err := journal.Place(b, stream, p.seq, p.head)
 			if err != nil {
 				return err
@@ -157,9 +157,9 @@ func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, er
 
 // checkGrant returns the kind of command that stores a grant, or the reason why the epoch cannot be granted now. child
 // is true if the epoch belongs to a direct child.
-func checkGrant(handle *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
+func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refused error) {
 	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
-		if child {
+		if isDirectChild {
 			kind, refused = journal.CheckChildGrant(b, grant, time.Now())
 		} else {
 			kind, refused = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())

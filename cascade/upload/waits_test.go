@@ -43,7 +43,7 @@ func TestAChildIsToldToWait(t *testing.T) {
 		if n := top.lane(k).Produced(); n != 10 {
 			t.Errorf("%d records were taken from a county that is to wait", n)
 		}
-		if w := low.client.Waits(); len(w) != 1 || w[0] != "alert: no room for more of 440106" {
+		if w := low.client.RefusalReasons(); len(w) != 1 || w[0] != "alert: no room for more of 440106" {
 			t.Errorf("the county says %q", w)
 		}
 		if st := top.server.Stats(); st.Waits == 0 || st.Waits > 10 || st.Malformed != 0 {
@@ -53,14 +53,14 @@ func TestAChildIsToldToWait(t *testing.T) {
 		low.client = low.newClient()
 		low.start() // a new session is told at once
 		<-time.After(time.Second)
-		if w := low.client.Waits(); len(w) != 1 || !strings.Contains(w[0], "no room") {
+		if w := low.client.RefusalReasons(); len(w) != 1 || !strings.Contains(w[0], "no room") {
 			t.Errorf("after its start the county says %q", w)
 		}
 
 		full.Store(false)
 		low.awaitDelivered(k, 20)
 		top.check(county, wire.ClassAlert, 20)
-		if w := low.client.Waits(); len(w) != 0 {
+		if w := low.client.RefusalReasons(); len(w) != 0 {
 			t.Errorf("there is room again, and the county says %q", w)
 		}
 	})

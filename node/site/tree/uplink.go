@@ -121,7 +121,7 @@ func (u *Upward) waits() []string {
 	if u.upload == nil {
 		return nil
 	}
-	return u.upload.Waits()
+	return u.upload.RefusalReasons()
 }
 
 // runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
