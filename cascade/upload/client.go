@@ -19,6 +19,9 @@ import (
 )
 
 // ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
+//
+// A stream (journal.Lane) is the hash chain of one site's records of one class in one epoch. A head is the hash of that
+// chain up to some record. A site's ends of a stream are the ranges of the chain that it holds.
 type ClientConfig struct {
 	Origin identity.Site // this site
 	Urgent bool          // upload only urgent classes, because the link skips a tier
@@ -29,13 +32,13 @@ type ClientConfig struct {
 	// Open returns a new connection to the parent site. It may block until a link is up.
 	Open  func(ctx context.Context) (net.Conn, error)
 	Codec *journal.Codec
-	Away  journal.Archive // archived records; nil if nothing is ever archived
+	Away  journal.Archive // reads archived records; nil if nothing is ever archived
 	// Fresh blocks until everything committed so far is visible through Ledger. It is called before the client
 	// concludes that a head which the parent holds for one of this site's streams comes from another copy of the site.
 	// Nil means that the ledger never lags.
 	Fresh func(ctx context.Context) error
-	// Child returns the direct child whose share of the link an origin's records use, which is the child that the
-	// origin is below. If Child is nil, each origin has its own share.
+	// Child maps an origin to the direct child that the origin is below. The link is shared fairly between these
+	// children. If Child is nil, each origin has its own share.
 	Child func(origin identity.Site) identity.Site
 	// AckEvery and AckRecords bound the time and the number of delivered records before deliveries are recorded in the
 	// ledger (default 200 ms and 4096). Correctness does not depend on them, because the parent's ends are
@@ -55,7 +58,7 @@ type ClientStats struct {
 	Failures  uint64 // sessions that ended with an error
 	Refused   uint64 // times the parent refused a stream; it is retried after a minute
 	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
-	Lives     uint64 // times another copy of this site was found writing under its name
+	Lives     uint64 // times another copy of this site was found writing under its name, so that a new epoch was started
 }
 
 // Client uploads this site's journal, both its own and relayed streams, to the parent. It uses one session per class
@@ -140,8 +143,8 @@ func (c *Client) Stats() ClientStats {
 	}
 }
 
-// Run uploads until ctx ends, and then returns nil. It starts a goroutine for each class of which there is a journal,
-// as they appear, and waits for all.
+// Run uploads until ctx ends, and then returns nil. It starts one goroutine for each class as soon as that class has a
+// journal, and waits for all of them.
 func (c *Client) Run(ctx context.Context) error {
 	// A ledger failure stops all sessions, because there is nothing to upload from.
 	ctx, cancel := context.WithCancelCause(ctx)

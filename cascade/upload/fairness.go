@@ -26,9 +26,9 @@ func (s *session) chargeChild(child identity.Site, bytes int) {
 	}
 }
 
-// sendFairShare prevents head-of-line blocking between children. The cursors send in order of position, so one child's
-// bulk would delay every later record. While the backlog exceeds the window, the children that have sent the least
-// continue their own streams out of order. The cursors later find these batches already delivered.
+// sendFairShare prevents head-of-line blocking between children. The session's cursors send the journal in order of
+// position, so one child's bulk would delay every later record. While the backlog exceeds the window, the children that
+// have sent the least continue their own streams out of order. The cursors later find these batches already delivered.
 func (s *session) sendFairShare() (progressed bool, err error) {
 	s.mu.Lock()
 	windowFull := s.windowFull
@@ -63,6 +63,8 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (li
 		maxUsage = max(maxUsage, n)
 	}
 	for _, state := range states {
+		// Lane is the stream's ID. Ends lists the branches (unbroken ranges of the stream's hash chain) that this site
+		// holds.
 		stream := s.streams[state.Lane]
 		if stream == nil {
 			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
@@ -117,6 +119,7 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 // the parent holds nothing. ok is false if the parent holds later records that are not in our chain.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, branch := range s.parentEnds {
+		// Last is the branch's last sequence number, and After is the chain's hash after that record.
 		if s.ownHeads[branch.After] && branch.Last > p.seq {
 			p = chainPoint{branch.Last, branch.After}
 		}

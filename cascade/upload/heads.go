@@ -72,6 +72,8 @@ func (s *session) sendHeads() error {
 	s.mu.Lock()
 	for _, stream := range s.streams {
 		last := stream.delivered.Last()
+		// Skip the stream if this round is full, the parent refuses the stream, its origin has signed nothing newer, or
+		// the head of its last delivered record has already been sent.
 		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin ||
 			last <= stream.heads.seq {
 			continue
@@ -86,6 +88,8 @@ func (s *session) sendHeads() error {
 			stream.heads.seq = last
 		}
 		for _, branch := range stream.delivered {
+			// The head to send is the chain's hash (After) at the end of the newest delivered range. Lane is the
+			// stream's ID.
 			if branch.Last == last {
 				due = append(due, journal.Statement{
 					Kind: journal.StatementHead,
@@ -154,7 +158,7 @@ func (s *session) verifyStatement(statement *wire.Statement, kind byte) (*journa
 	return signed, nil
 }
 
-// handleGrant verifies the parent's grant for an epoch and queues it for storage.
+// handleGrant verifies a grant, the parent's signed recognition of a stream's epoch, and queues it for storage.
 func (s *session) handleGrant(stream *streamState, statement *wire.Statement) error {
 	grant, err := s.verifyStatement(statement, journal.StatementGrant)
 	if err != nil {

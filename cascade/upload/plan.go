@@ -18,8 +18,9 @@ type sendPlan struct {
 	err        error
 }
 
-// planFromCursor examines the entries of cur until they run out or the window is full. If cur has no pending entries,
-// it uses list, which was read for the position requested and begins at from.
+// planFromCursor examines the pending entries of cur until they run out or the window is full. If cur has none, it uses
+// entries, which the caller read when cur was at position requested. from is that position, advanced past any records
+// that could not be read.
 func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -31,6 +32,7 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 		cur.pending = entries
 	}
 	defer func() {
+		// Record the deliveries that planning discovered. Lane is the stream's ID.
 		for _, stream := range p.held {
 			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), 0)
 		}
@@ -77,6 +79,8 @@ func (s *session) planEntry(
 		stream = s.addStream(e.Lane)
 		p.newStreams = append(p.newStreams, stream)
 	}
+	// link is the entry's range of the hash chain: its sequence numbers, and the hashes before and after it. A chain
+	// point is a sequence number with the hash after that record.
 	link := e.Link()
 	switch {
 	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.asks, stream):
@@ -163,6 +167,8 @@ func (s *session) planBatch(
 		}
 		b.Packed = packed
 	}
+	// markSent fails if the batch does not fit the parent's branches. Remembering its position keeps it from counting
+	// as delivered.
 	seen, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
 		if stream.stuckAt == 0 || e.Position < stream.stuckAt {
@@ -252,6 +258,7 @@ func (s *session) writePlan(p sendPlan) error {
 // ackedPosition returns the position before which the parent holds everything.
 func (s *session) ackedPosition() uint64 {
 	position := s.low.next
+	// An unreadable part of the archive was skipped and has yet to be sent.
 	if s.skipped.run != nil {
 		position = min(position, s.skipped.position)
 	}

@@ -53,7 +53,9 @@ func (s *session) handleReply(down *wire.UploadDown) error {
 	return nil
 }
 
-// handleHelloReply handles the parent's reply to a hello.
+// handleHelloReply handles the parent's reply to a hello, which announces streams. For each stream (Lane), the reply
+// lists the parent's ends: the branches (Strands), or unbroken ranges of the stream's hash chain, that the parent
+// holds.
 func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
@@ -120,6 +122,8 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 	}
 	stream.reset(parentEnds, isOwnHead)
 	s.rejections.set(stream.Lane, "")
+	// The parent holds records of our own stream that we do not know, so another copy of this site may have written
+	// them.
 	if stream.Origin == s.cfg.Origin && slices.Contains(isOwnHead, false) {
 		s.suspectedForks = append(s.suspectedForks, stream)
 	}
@@ -187,7 +191,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		s.stats.delivered.Add(records)
 	}
 	for _, stream := range affected {
-		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected.
+		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. A
+		// stream that is suspended, or that awaits a reply about chain points, is resynchronized later.
 		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 &&
 			stream.phase != phaseRefused &&
 			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
@@ -202,7 +207,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	return nil
 }
 
-// handleHeld handles the parent's reply about which chain points it holds.
+// handleHeld handles the parent's reply about which chain points (sequence numbers with their chain hashes) it holds.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
 	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
 		len(h.GetHeld()) != len(s.pendingAsks[0].asked) {

@@ -27,7 +27,7 @@ type ServerConfig struct {
 	Codec  *journal.Codec
 	Signer journal.Signer   // signs grants and receipts
 	Trust  journal.Verifier // verifies the signatures of sites below
-	Away   journal.Archive  // archived records; nil if nothing is ever archived
+	Away   journal.Archive  // reads archived records; nil if nothing is ever archived
 	// Waits returns the reason why a child must hold back records of a class because there is no space for more of its
 	// records, or "" if it may send. If Waits is nil, children never wait.
 	Waits  func(child identity.Site, class wire.Class) string
@@ -55,8 +55,10 @@ type Server struct {
 	stats struct {
 		sessions, batches, records, passed, disputed, busy, waits atomic.Uint64
 	}
+	// terminator tells peers why their sessions end, and counts refused and malformed requests.
 	terminator wire.Endings
-	backlog    *backlog.Limiter
+	// backlog throttles proposals of new records.
+	backlog *backlog.Limiter
 
 	mu       sync.Mutex
 	children map[identity.Site]*budget

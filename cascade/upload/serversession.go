@@ -14,6 +14,10 @@ import (
 )
 
 // serverSession is the server's side of one upload session.
+//
+// The wire and journal types call a stream a Lane. A stream's ends are the branches (Strands on the wire), or unbroken
+// ranges of its hash chain, that a site holds. A head is the chain's hash after a record, and a chain point (Place on
+// the wire) is a sequence number with its head.
 type serverSession struct {
 	*Server
 	conn             *wire.Conn
@@ -117,6 +121,8 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	if !ss.mayUpload(stream.Origin) {
 		return refuse(wire.CodeOutOfScope, "%s is not below %s", stream.Origin, ss.peer.Site)
 	}
+	// Waits returns a reason if there is no space for more of the child's records. A gap carries no records, so it is
+	// accepted anyway.
 	if reason := ss.cfg.Waits(ss.peer.Site, ss.class); reason != "" && b.GetGap() == nil {
 		ss.stats.waits.Add(1)
 		return refuse(wire.CodeBusy, "%s", reason)
@@ -231,6 +237,8 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			return err
 		}
 		for i, outcome := range accepted.Outcomes {
+			// An offer is committed, is skipped because it changes nothing, belongs to a halted stream, or fails
+			// because no recorded epoch matches the start of its stream.
 			switch outcome {
 			case journal.OfferTaken:
 				ss.stats.records.Add(uint64(offers[i].Records))
@@ -313,6 +321,7 @@ func (ss *serverSession) handleAsk(ctx context.Context, ask *wire.UploadAsk) err
 	}
 	code := wire.CodeOK
 	for i, p := range points {
+		// A point that is not in the ledger may be in the archive (Away).
 		if archived && !held[i] && ss.cfg.Away != nil {
 			held[i], err = ss.cfg.Away.Holds(ctx, stream, p.seq, p.head)
 			if err != nil {
@@ -343,6 +352,7 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 	if head.Kind != journal.StatementHead || head.Class != ss.class || !ss.mayInspect(head.Origin) {
 		return wire.Refuse(wire.CodeMalformed, "head: a statement of kind %d about lane %s", head.Kind, head.Lane)
 	}
+	// The child is only a former parent of the origin, so ignore the head.
 	if !ss.mayUpload(head.Origin) {
 		return nil
 	}
@@ -416,6 +426,7 @@ func (ss *serverSession) haltedMessage(stream journal.Stream) string {
 // haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
 func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signed) error {
 	differs, state, err := readDispute(ss.cfg.Ledger, head)
+	// Disputed is nonzero if the stream is already halted.
 	if err != nil || !differs || state.Disputed > 0 {
 		return err
 	}
@@ -483,10 +494,10 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
 }
 
-// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. This site grants the epochs of
-// a direct child. Any other epoch must come with the grant of its origin's parent. The result is the grant to send to
-// the child, or nil if the child needs none. Fields named Life hold an epoch ID, a hash that distinguishes two epochs
-// with the same number.
+// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. An epoch needs a grant, a
+// signed statement in which its origin's parent recognizes it. This site grants the epochs of a direct child. Any other
+// epoch must come with its grant. The result is the grant to send to the child, or nil if the child needs none. Fields
+// named Life hold an epoch ID, a hash that distinguishes two epochs with the same number.
 func (ss *serverSession) ensureEpoch(
 	ctx context.Context, info streamInfo, announced *wire.Life,
 ) (*journal.Signed, error) {

@@ -25,6 +25,10 @@ const (
 
 // session is one connection to the parent, for one class. One goroutine sends and one receives. mu guards the state
 // that they share.
+//
+// A hello announces streams (which the wire and journal types call Lanes). The parent replies with its ends: the ranges
+// of each stream's hash chain that it holds. A head is the chain's hash after a record. A position counts records in
+// the journal of the whole class.
 type session struct {
 	*Client
 	conn   *wire.Conn
@@ -51,9 +55,10 @@ type session struct {
 	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
 	low             cursor    // ascends from the last position known to be delivered
 	high            cursor    // ascends from the newest records while low has a backlog
-	unsaved         []*journal.Signed
-	suspectedForks  []*streamState // own streams in which the parent holds a head that is not ours
-	skipped         skippedRun     // written only by send
+	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
+	unsaved        []*journal.Signed
+	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours
+	skipped        skippedRun     // written only by send
 }
 
 // skippedRun is the lowest position that was skipped because its run (a range of entries archived as one segment file)
@@ -323,6 +328,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 			from = page.Away.End()
 			continue
 		}
+		// cfg.Away reads the archive.
 		if s.cfg.Away == nil {
 			return nil, from, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				page.Away.Number, s.class.Word())
@@ -338,6 +344,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 		}
 		s.skipRun(page.Away, from, err)
 		from = page.Away.End()
+		// If only a part of the run is unreadable, continue right after that part.
 		if unreadErr, ok := errors.AsType[*journal.UnreadableError](err); ok {
 			from = unreadErr.End
 		}
@@ -400,6 +407,7 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 // replica lags, or another instance has written under the site's name, from a copy of its disk or before a restore. In
 // the latter case new records get a new epoch. Records that only this site holds are still uploaded.
 func (s *session) checkFork(ctx context.Context, stream *streamState) error {
+	// Fresh waits until this replica has caught up, which rules out lag.
 	if err := s.cfg.Fresh(ctx); err != nil {
 		return fmt.Errorf("checking stream %s: %w", stream.Lane, err)
 	}
@@ -410,6 +418,7 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	if err != nil || !slices.Contains(isOwnHead, false) {
 		return err
 	}
+	// Nothing remains to be done if the site has already moved to another epoch.
 	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != stream.Epoch {
 		return err
 	}

@@ -55,8 +55,8 @@ func (s *streamState) skip(position uint64) {
 	}
 }
 
-// classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. localEnds
-// lists the branches that this site holds.
+// classify determines whether the parent holds the entry with the given link (its range of the hash chain), lacks it,
+// or must be asked. localEnds lists the branches that this site holds.
 func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.DeliveryState {
 	fate := journal.DeliveryStateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
 		return s.ownHeads[head]
@@ -75,8 +75,8 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 }
 
 // markSent records link as sent. If link opens a new branch, seen is the hash of the ends that the parent must have to
-// accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so newer records
-// may not use the last one.
+// accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so the cursor
+// over the newest records may not use the last one.
 func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *journal.Hash, ok bool) {
 	extends := false
 	for _, branch := range s.parentEnds {
@@ -90,6 +90,7 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *
 		endsHash = s.parentEnds.Hash()
 		seen = &endsHash
 	}
+	// Take predicts the parent's ends after it accepts the link.
 	next, taken := s.parentEnds.Take(link, endsHash)
 	if !taken {
 		return nil, false

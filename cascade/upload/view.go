@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// view runs f on the journal's bucket, and names the subject in any error.
+// view runs f on the journal's bucket, and names the subject in any error. The subjects below, like the journal's
+// types, call a stream a "lane" and an epoch a "life".
 func view(handle *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
 	if err := handle.View(f); err != nil {
 		return fmt.Errorf("reading %s: %w", subject, err)
@@ -90,7 +91,7 @@ func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (
 // streamInfo is the local state of a stream, as needed to send or answer a hello.
 type streamInfo struct {
 	*journal.LaneState                     // the stream's state
-	epochs             []journal.EpochInfo // those with the stream's epoch number
+	epochs             []journal.EpochInfo // the recorded epochs that have the stream's epoch number
 }
 
 func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {
@@ -110,8 +111,9 @@ func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, e
 	return out, err
 }
 
-// readChainPoints reports which of the given points of a stream are held, and returns the stream's ends from the same
-// snapshot. archived is true if some points can only be looked up in archive segments.
+// readChainPoints reports which of the given points of a stream's hash chain this site holds. From the same snapshot it
+// returns the stream's ends, which are the ranges of the chain held here. archived is true if some points can only be
+// looked up in archive segments.
 func readChainPoints(
 	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
 ) (held []bool, ends journal.Ends, archived bool, err error) {
@@ -127,6 +129,7 @@ func readChainPoints(
 				return err
 			}
 			archived = archived || inArchive
+			// position is the journal position of the batch that ends at the point, or 0 if it is not in the ledger.
 			held = append(held, position > 0 || hasEndAt(ends, p))
 		}
 		return nil
@@ -147,6 +150,7 @@ func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state 
 	return differs, state, err
 }
 
+// readOwnEpoch returns this site's code and its current epoch.
 func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
 	err = view(handle, "the own site", func(b *bbolt.Bucket) (err error) {
 		origin, epoch, _, err = journal.Own(b)
@@ -155,8 +159,8 @@ func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, er
 	return origin, epoch, err
 }
 
-// checkGrant returns the kind of command that stores a grant, or the reason why the epoch cannot be granted now. child
-// is true if the epoch belongs to a direct child.
+// checkGrant returns the kind of command that stores a grant (a parent's signed recognition of a site's epoch), or the
+// reason why the grant cannot be stored now. isDirectChild is true if the epoch belongs to a direct child.
 func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refused error) {
 	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
 		if isDirectChild {
@@ -171,8 +175,8 @@ func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool
 	return kind, refused
 }
 
-// readHead returns the newest head of a stream that its origin signed. It returns nil if two epochs share the stream,
-// because the parent may hold the other one.
+// readHead returns the newest head (chain hash) of a stream that its origin signed. It returns nil if the stream's
+// branches overlap: two epochs then share the stream, and the parent may hold the other one.
 func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
 	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
 		list, err := journal.Statements(b, journal.StatementHead, stream)
