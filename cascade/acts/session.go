@@ -258,7 +258,7 @@ func (s *session) receive(ctx context.Context) error {
 				continue
 			}
 			// Count the refusal; the session continues.
-			s.sessionErrors.Refuse()
+			s.sessionErrors.CountRefused()
 			if !warned {
 				warned = true
 				s.Logger.Warn("acts: a site is not trusted: it sends records on behalf of other sites, or returns this site's records made under lost keys",

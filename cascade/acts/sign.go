@@ -86,7 +86,7 @@ func (s *session) verify(
 			items = items[1:]
 		}
 		if it.Refused {
-			s.sessionErrors.Refuse()
+			s.sessionErrors.CountRefused()
 			continue
 		}
 		stored := s.seal(a)

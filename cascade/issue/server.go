@@ -305,7 +305,7 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 	case wire.CodeOK, wire.CodeDuplicate, wire.CodeStaleVersion:
 		return nil
 	}
-	ss.sessionErrors.Refuse()
+	ss.sessionErrors.CountRefused()
 	ss.cfg.Logger.Warn("issue: a child rejected a document", "child", ss.peer.Site, "document", KeyOf(r).String(),
 		"version", r.GetVersion(), "code", r.GetCode())
 	state := &wire.DocumentState{

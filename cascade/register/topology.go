@@ -141,7 +141,7 @@ func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer
 	case wire.CodeUnavailable, wire.CodeInternal:
 		return err
 	default:
-		s.sessionEnds.Refuse()
+		s.sessionEnds.CountRefused()
 		s.cfg.Logger.Warn("register: a topology document is not trusted", "err", err)
 	}
 	return nil

@@ -219,7 +219,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
-				ss.terminator.Garbled()
+				ss.terminator.CountMalformed()
 			}
 			answer.Refused = append(answer.Refused, in.refusal)
 			continue
@@ -245,14 +245,14 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			case journal.OfferSkipped:
 				ss.stats.passed.Add(1)
 			case journal.OfferHalted:
-				ss.terminator.Refuse()
+				ss.terminator.CountRefused()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
 					Reason: ss.haltedMessage(offers[i].Lane),
 				})
 			default:
-				ss.terminator.Refuse()
+				ss.terminator.CountRefused()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
@@ -483,7 +483,7 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			ss.terminator.Refuse()
+			ss.terminator.CountRefused()
 			ss.cfg.Logger.Warn("upload: an epoch of a site was rejected", "child", ss.peer.Site,
 				"lane", stream.String(), "err", err)
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()

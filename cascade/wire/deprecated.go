@@ -39,3 +39,17 @@ const FigureTextBytesMax = AggregateTextBytesMax
 //
 // Deprecated: Use [AggregateBytesMax].
 const FigureBytesMax = AggregateBytesMax
+
+// Refuse is the earlier name of [Endings.CountRefused].
+//
+// Deprecated: Use [Endings.CountRefused].
+func (e *Endings) Refuse() {
+	e.CountRefused()
+}
+
+// Garbled is the earlier name of [Endings.CountMalformed].
+//
+// Deprecated: Use [Endings.CountMalformed].
+func (e *Endings) Garbled() {
+	e.CountMalformed()
+}

@@ -15,11 +15,11 @@ func (e *Endings) Malformed() uint64 { return e.malformed.Load() }
 // Refused returns the number of refused sessions, plus the single requests counted by Refuse.
 func (e *Endings) Refused() uint64 { return e.refused.Load() }
 
-// Refuse counts one request that was refused without ending its session.
-func (e *Endings) Refuse() { e.refused.Add(1) }
+// CountRefused counts one request that was refused without ending its session.
+func (e *Endings) CountRefused() { e.refused.Add(1) }
 
-// Garbled counts one malformed request that did not end its session.
-func (e *Endings) Garbled() { e.malformed.Add(1) }
+// CountMalformed counts one malformed request that did not end its session.
+func (e *Endings) CountMalformed() { e.malformed.Add(1) }
 
 // End ends a session because of err. wrap builds the interface's final message from the status. End returns nil for a
 // normal end.
