@@ -41,7 +41,7 @@ func checkSiteOrEmpty(field, s string) error {
 	return checkSite(field, s)
 }
 
-// checkName requires 1..NameBytesMax bytes without control characters.
+// checkName requires 1..NameBytesMax bytes without control characters other than newline and tab.
 func checkName(field, s string) error {
 	if s == "" {
 		return malformed(field, "missing")

@@ -93,6 +93,7 @@ func (h *IssueHello) Check() error {
 	return firstError(
 		checkMax("have", len(h.GetHave()), HelloVersionsMax),
 		checkEach("have", h.GetHave()),
+		// Log is the ID of the sender's log of document states.
 		checkLen("log", h.GetLog(), IDBytes),
 	)
 }

@@ -128,6 +128,7 @@ func (s *Statement) Check() error {
 
 // Check implements Checker. The records are validated when they are unpacked.
 func (b *Batch) Check() error {
+	// The limit leaves room to add record counts without overflow.
 	if b.GetFirstSeq() > 1<<62 {
 		return malformed("first_seq", "%d is out of range", b.FirstSeq)
 	}
