@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// checkCable ends the soak test by taking the capture link down. It checks that status, health and alerts report this,
+// checkLinkDown ends the soak test by taking the capture link down. It checks that status, health and alerts report this,
 // and that they recover when the link is back.
-func (n *node) checkCable(ctx context.Context) error {
+func (n *node) checkLinkDown(ctx context.Context) error {
 	state := func(want string) func() bool {
 		return func() bool {
 			s, err := n.status(ctx)

@@ -35,7 +35,7 @@ type liveTarget struct {
 
 	rate           float64 // starting rate of the next search
 	packets, mbits []float64
-	limited        bool // the sender was the bottleneck in some round
+	senderLimited  bool // the sender was the bottleneck in some round
 }
 
 // live finds the highest rate at which each contestant loses nothing.
@@ -68,9 +68,9 @@ func (b *bench) live(ctx context.Context) error {
 				return fmt.Errorf("%s: %w", target.name, err)
 			}
 			progress("live, round %d: %s: %.0f packets/s", round+1, target.name, best.packets)
-			target.rate, target.packets, target.mbits, target.limited = best.packets,
+			target.rate, target.packets, target.mbits, target.senderLimited = best.packets,
 				append(target.packets, best.packets),
-				append(target.mbits, best.mbits), target.limited || limited
+				append(target.mbits, best.mbits), target.senderLimited || limited
 		}
 	}
 	for _, target := range targets {
@@ -85,7 +85,7 @@ func (b *bench) live(ctx context.Context) error {
 		"| contestant | packets/s | Mbit/s |\n|---|---|---|\n", 100*(rateStep-1), b.livePackets, ringBytes>>20)
 	for _, target := range targets {
 		note := ""
-		if target.limited {
+		if target.senderLimited {
 			note = "; the sender was the limit"
 		}
 		fmt.Printf("| %s | %s%s | %s |\n", b.label(target.name), formatSpread("%.0f", target.packets), note,

@@ -98,7 +98,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.slack)
 	fmt.Println(table)
 	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
-		n.checkCable(ctx))
+		n.checkLinkDown(ctx))
 }
 
 // soakSender reads one capture, or concatenates all captures in a directory.
@@ -107,10 +107,10 @@ func soakSender(path string) (*sender, error) {
 	if len(files) == 0 {
 		return newSender(path, math.MaxInt)
 	}
-	all, unread := &sender{}, 0
+	all, unreadable := &sender{}, 0
 	for _, file := range files {
 		if s, err := newSender(file, math.MaxInt); err != nil {
-			unread++
+			unreadable++
 		} else {
 			all.frames = append(all.frames, s.frames...)
 			all.mtu = max(all.mtu, s.mtu)
@@ -120,7 +120,7 @@ func soakSender(path string) (*sender, error) {
 		return nil, fmt.Errorf("%s has no little-endian pcap of Ethernet", path)
 	}
 	progress("soak: %d packets of %d captures; %d more are no whole little-endian pcap of Ethernet, and are left out",
-		len(all.frames), len(files)-unread, unread)
+		len(all.frames), len(files)-unreadable, unreadable)
 	return all, nil
 }
 
