@@ -23,7 +23,7 @@ const (
 // counters holds a contestant's counters since its start.
 type counters struct {
 	read, dropped uint64 // packets
-	shed          uint64 // events and alerts
+	shed          uint64 // events and alerts that were dropped under load
 }
 
 // liveTarget is a contestant (a program under test) that captures on its own link. It keeps running through all rounds.

@@ -22,7 +22,7 @@ const (
 	waitTimeout    = 10 * time.Minute // for every wait; Suricata may take minutes to compile its rules
 )
 
-// process is a running contestant.
+// process is a running contestant, a program under test.
 type process struct {
 	cmd   *exec.Cmd
 	log   string // path of the file with its output

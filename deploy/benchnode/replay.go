@@ -29,7 +29,7 @@ type cost struct {
 	alerts, events uint64
 }
 
-// replay measures the CPU time for the capture. Every contestant is restarted for each round.
+// replay measures the CPU time for the capture. Every contestant (program under test) is restarted for each round.
 func (b *bench) replay(ctx context.Context) error {
 	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
 		return !b.has(c) || c == withSuricata && b.suricata == nil
@@ -229,6 +229,7 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 		return cost{}, err
 	}
 	err = p.waitUntil(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
+		// TIOCINQ returns the number of bytes that are still in the pipe.
 		unread, err := unix.IoctlGetInt(int(empty.Fd()), unix.TIOCINQ)
 		return err == nil && unread == 0
 	})
