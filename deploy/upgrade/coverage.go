@@ -35,10 +35,10 @@ type Inspector interface {
 }
 
 // lostSources lists the sources of c that are missing now, except those that the operator has removed.
-func (c *Coverage) lostSources(now Coverage, isConfigured func(string) bool) []string {
+func (c *Coverage) lostSources(current Coverage, isConfigured func(string) bool) []string {
 	var lost []string
 	for _, source := range c.Sources {
-		if !slices.Contains(now.Sources, source) && isConfigured(source) {
+		if !slices.Contains(current.Sources, source) && isConfigured(source) {
 			lost = append(lost, source)
 		}
 	}
@@ -47,18 +47,18 @@ func (c *Coverage) lostSources(now Coverage, isConfigured func(string) bool) []s
 
 // lostRules lists the rules of c that are missing now, except where the operator has changed a policy.
 // A release may retire some built-in rules, so a count matters only when more than half are gone.
-func (c *Coverage) lostRules(now Coverage) []string {
+func (c *Coverage) lostRules(current Coverage) []string {
 	var lost []string
-	isChanged := func(policy string) bool { return now.Versions[policy] > c.Versions[policy] }
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(now.Versions)), isChanged) {
+	isChanged := func(policy string) bool { return current.Versions[policy] > c.Versions[policy] }
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(current.Versions)), isChanged) {
 		for _, kind := range slices.Sorted(maps.Keys(c.Rules)) {
-			if 2*now.Rules[kind] < c.Rules[kind] {
-				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], now.Rules[kind]))
+			if 2*current.Rules[kind] < c.Rules[kind] {
+				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], current.Rules[kind]))
 			}
 		}
 	}
 	for _, policy := range c.Applied {
-		if !slices.Contains(now.Applied, policy) && !isChanged(policy) {
+		if !slices.Contains(current.Applied, policy) && !isChanged(policy) {
 			lost = append(lost, policy)
 		}
 	}
@@ -85,7 +85,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 		case <-ticker.C:
 		}
 		trialEnded := !d.isOnTrial(started)
-		now, err := readCoverageWithin(ctx, inspector, trial.Within)
+		current, err := readCoverageWithin(ctx, inspector, trial.Within)
 		if err != nil {
 			if !trialEnded {
 				continue // it is still starting
@@ -98,9 +98,9 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			}
 			continue
 		}
-		lost := trial.Coverage.lostSources(now, inspector.IsConfigured)
+		lost := trial.Coverage.lostSources(current, inspector.IsConfigured)
 		if !rulesSeen { // once the rules were in force, only a policy can take them away
-			lostRules := trial.Coverage.lostRules(now)
+			lostRules := trial.Coverage.lostRules(current)
 			rulesSeen = len(lostRules) == 0
 			lost = append(lost, lostRules...)
 		}
@@ -111,7 +111,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			lostSince = time.Time{}
 		case lostSince.IsZero():
 			lostSince = time.Now()
-		case time.Since(lostSince) >= trial.Settle/2:
+		case time.Since(lostSince) >= trial.HealthyFor/2:
 			return &coverageError{fmt.Errorf("lost sources or rules: %s", strings.Join(lost, ", "))}
 		}
 	}

@@ -89,10 +89,10 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d, before, began := Dir(t.TempDir()), fullCoverage(), time.Now()
-				trial := Trial{Order: 1, Settle: 30 * time.Second, Within: time.Minute, Coverage: &before}
+				trial := Trial{Order: 1, HealthyFor: 30 * time.Second, Within: time.Minute, Coverage: &before}
 				check(t, d.Begin(trial))
 				read := func() (Coverage, error) {
-					if time.Since(began) >= trial.Settle { // the program finds itself healthy in every case
+					if time.Since(began) >= trial.HealthyFor { // the program finds itself healthy in every case
 						check(t, d.Confirm())
 					}
 					now := fullCoverage()

@@ -137,14 +137,14 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	}
 	extension := max(upgrade.MinSettle-o.Settle, 0) // gives the supervisor time to compare
 	trial := upgrade.Trial{
-		Release: f.staged, Order: o.ID, Settle: o.Settle + extension, Within: o.Within + extension,
-		Before: map[string]int{}, Coverage: &coverage,
+		Release: f.staged, Order: o.ID, HealthyFor: o.Settle + extension, Within: o.Within + extension,
+		HealthBefore: map[string]int{}, Coverage: &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
 	}
 	for _, c := range f.Health(ctx) {
-		trial.Before[c.Name] = int(c.State)
+		trial.HealthBefore[c.Name] = int(c.State)
 	}
 	if err := f.Dir.Begin(trial); err != nil {
 		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
@@ -232,7 +232,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	reason := "it was too slow"
 	for time.Since(began) < t.Within {
 		for _, c := range f.Health(ctx) {
-			before, known := t.Before[c.Name]
+			before, known := t.HealthBefore[c.Name]
 			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
 			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
 				healthySince = time.Now()
@@ -240,7 +240,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 				break
 			}
 		}
-		if time.Since(healthySince) >= t.Settle {
+		if time.Since(healthySince) >= t.HealthyFor {
 			f.Logger.Info("the new version is healthy and stays", "version", t.Version)
 			err := f.Dir.Confirm()
 			if err == nil {
