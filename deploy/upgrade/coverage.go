@@ -111,6 +111,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			lostSince = time.Time{}
 		case lostSince.IsZero():
 			lostSince = time.Now()
+		// The loss has lasted for half of the time for which the program must stay healthy.
 		case time.Since(lostSince) >= trial.HealthyFor/2:
 			return &coverageError{fmt.Errorf("lost sources or rules: %s", strings.Join(lost, ", "))}
 		}

@@ -37,7 +37,8 @@ const (
 // ErrSwitch means that a different program must run next.
 var ErrSwitch = errors.New("another version takes over")
 
-// Supervisor configures the installed program in its role as the parent process of a release.
+// Supervisor configures the installed program in its role as the parent process of a release, which is a program from
+// an upgrade bundle. A new release first runs on trial, and is rolled back if that fails.
 type Supervisor struct {
 	Version        string
 	Args, Environ  []string
@@ -56,6 +57,7 @@ func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
 	case s.Running() == nil:
 		return ErrSwitch
 	}
+	// The effective user must own the directory, so that root runs no program that the node's user may have written.
 	if err := owned(string(d)); err != nil {
 		return err
 	}
@@ -186,6 +188,7 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	cmd.Stderr = sup.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = StopBudget
+	// tie makes the kernel kill the child if this process dies.
 	defer tie(cmd)()
 	if err := cmd.Start(); err != nil {
 		return err
