@@ -208,12 +208,12 @@ func TestEveryBatchIsFoundByAllItsNames(t *testing.T) {
 	}
 	for _, e := range all {
 		last := uint64(e.Records) - 1
-		block, ok := s.At(e.Position + last)
+		block, ok := s.BlockAt(e.Position + last)
 		if !ok {
 			t.Fatalf("position %d is not found", e.Position+last)
 		}
 		k := &s.Blocks[block]
-		if !k.Event.Meets(e.Event) || !k.Ingest.Meets(Span{e.Ingest, e.Ingest}) || k.Level < e.Level ||
+		if !k.Event.Overlaps(e.Event) || !k.Ingest.Overlaps(Span{e.Ingest, e.Ingest}) || k.Level < e.Level ||
 			!k.MayHold(e.IDs.First) || !k.MayHold(e.IDs.Last) {
 			t.Fatalf("block %d does not claim to hold the batch at %d", block, e.Position)
 		}
@@ -223,7 +223,7 @@ func TestEveryBatchIsFoundByAllItsNames(t *testing.T) {
 	}
 	end := all[len(all)-1]
 	for _, n := range []uint64{0, end.Position + uint64(end.Records)} {
-		if _, ok := s.At(n); ok {
+		if _, ok := s.BlockAt(n); ok {
 			t.Errorf("position %d is found, but lies outside", n)
 		}
 	}

@@ -82,7 +82,7 @@ func (b *Build) Add(ctx context.Context, batch Batch, o Outline) error {
 // AddFrame is like Add, for a batch whose body is batch.Body followed by the content of a zstd frame, which
 // decompresses to size bytes. The frame is not recompressed.
 func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []byte, size int) error {
-	if !b.Takes(frame, size) {
+	if !b.AcceptsFrame(frame, size) {
 		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class,
 			b.run.Number, batch.Records, size)
 	}

@@ -23,8 +23,8 @@ const (
 // Span is a range of times in nanoseconds since 1970, both ends included.
 type Span struct{ First, Last int64 }
 
-// Meets reports whether two spans overlap.
-func (s Span) Meets(span Span) bool { return s.First <= span.Last && span.First <= s.Last }
+// Overlaps reports whether two spans overlap.
+func (s Span) Overlaps(span Span) bool { return s.First <= span.Last && span.First <= s.Last }
 
 func (s Span) union(span Span) Span { return Span{min(s.First, span.First), max(s.Last, span.Last)} }
 
@@ -136,8 +136,8 @@ func (f *Footer) blocksEnd() int64 {
 	return last.offset + int64(last.length)
 }
 
-// At returns the index of the block that holds journal position n.
-func (f *Footer) At(n uint64) (block int, ok bool) {
+// BlockAt returns the index of the block that holds journal position n.
+func (f *Footer) BlockAt(n uint64) (block int, ok bool) {
 	if n < f.Run.First || n-f.Run.First >= f.Records() {
 		return 0, false
 	}

@@ -67,7 +67,7 @@ func TestCompressedBatchesComeBackAsTheyWere(t *testing.T) {
 func TestOnlyOneWholeFrameIsTaken(t *testing.T) {
 	const size = 300_000
 	frame, b := frameOf(t, make([]byte, size)), &Build{}
-	if !b.Takes(frame, size) {
+	if !b.AcceptsFrame(frame, size) {
 		t.Fatal("a whole frame is refused")
 	}
 	for name, bad := range map[string][]byte{
@@ -77,11 +77,11 @@ func TestOnlyOneWholeFrameIsTaken(t *testing.T) {
 		"two frames":       slices.Concat(frame, frame),
 		"another size":     frameOf(t, make([]byte, size+1)),
 	} {
-		if b.Takes(bad, size) || b.AddFrame(t.Context(), Batch{Records: 1}, Outline{}, bad, size) == nil {
+		if b.AcceptsFrame(bad, size) || b.AddFrame(t.Context(), Batch{Records: 1}, Outline{}, bad, size) == nil {
 			t.Errorf("%s: taken", name)
 		}
 	}
-	if b.run.Plain = true; b.Takes(frame, size) {
+	if b.run.Plain = true; b.AcceptsFrame(frame, size) {
 		t.Error("a run that must not be compressed takes a frame")
 	}
 }

@@ -34,7 +34,7 @@ func FuzzSegment(f *testing.F) {
 			t.Fatalf("a footer was read as\n%x\nand written as\n%x", footer, again)
 		}
 		for i := range got.Blocks {
-			if n, ok := got.At(got.Blocks[i].First); !ok || n != i {
+			if n, ok := got.BlockAt(got.Blocks[i].First); !ok || n != i {
 				t.Fatalf("block %d is not found by its position", i)
 			}
 		}

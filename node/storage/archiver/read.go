@@ -62,7 +62,7 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 	if err != nil {
 		return nil, unreadableError(ctx, run.First, run.End(), err)
 	}
-	i, ok := s.At(position)
+	i, ok := s.BlockAt(position)
 	if !ok {
 		return nil, fmt.Errorf("%s has no position %d", runRef(run), position)
 	}

@@ -42,7 +42,7 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 		if err != nil {
 			return err
 		}
-		if build.Takes(packed, e.Size) {
+		if build.AcceptsFrame(packed, e.Size) {
 			return build.AddFrame(ctx, batch, outline(e), packed, e.Size)
 		}
 	}
