@@ -18,7 +18,8 @@ import (
 var (
 	// ErrDamaged means that data does not match its digest, its authentication tag or its own counts.
 	ErrDamaged = errors.New("segment is damaged")
-	// ErrMissing means that a piece is available neither locally nor from the Source.
+	// ErrMissing means that a piece (a segment's encrypted footer or one of its blocks) is available neither locally
+	// nor from the Source.
 	ErrMissing = errors.New("segment is unavailable")
 
 	// errLocalDamage means that the local file is damaged. Another copy of the segment can repair it.
@@ -62,7 +63,8 @@ type Config struct {
 	Rest   func() time.Duration // pause after building each block; nil = no pause
 }
 
-// Archive is the directory of a node's segments.
+// Archive is the directory of a node's segments. A segment is an immutable, encrypted file that holds a range of the
+// journal as blocks of batches, followed by an index (the footer).
 type Archive struct {
 	dir        string
 	packer     *packer
@@ -179,6 +181,7 @@ func (a *Archive) Files(fn func(File) error) error {
 		return fmt.Errorf("listing the archive: %w", err)
 	}
 	for _, folder := range folders {
+		// Segments are stored in subdirectories named after the first two digits of their digest.
 		if !folder.IsDir() || len(folder.Name()) != 2 {
 			continue
 		}
@@ -237,6 +240,7 @@ func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (remov
 	if err != nil {
 		return removed, fmt.Errorf("sweeping the archive: %w", err)
 	}
+	// Also remove the partial fetches of unreferenced segments, regardless of their age.
 	parts, err := filepath.Glob(filepath.Join(a.dir, "??", "*"+partSuffix))
 	if err != nil {
 		return removed, fmt.Errorf("sweeping the archive: %w", err)

@@ -70,8 +70,8 @@ func newPacker(s Sealer) (*packer, error) {
 	return &packer{s, enc, dec}, nil
 }
 
-// blockAAD returns the additional authenticated data that binds a block to its run and index, so that one block cannot
-// be substituted for another.
+// blockAAD returns the additional authenticated data that binds a block to its index and its run (the journal range
+// that the segment holds), so that one block cannot be substituted for another.
 func (r Run) blockAAD(block int) []byte {
 	b := append([]byte("fengsui segment block v1"), r.Class)
 	b = binary.BigEndian.AppendUint64(b, r.Number)
@@ -84,6 +84,7 @@ const footerAAD = "fengsui segment footer v1"
 
 // seal builds an encrypted block from already compressed frames and the uncompressed batches that follow them.
 func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
+	// The first byte is the encoding, initially encodingPlain. Run.Plain disables compression.
 	plaintext := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
 	if run.Plain {
 		plaintext = append(plaintext, batches...)
@@ -139,6 +140,7 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	block := &f.Blocks[i]
 	next := make(map[uint64]uint64) // next sequence number, by stretch index
 	var batches []Batch
+	// A cursor consumes c.b field by field, and sets c.failed if a read fails.
 	c := cursor{b: plain}
 	position, ingest := block.First, int64(0)
 	for len(c.b) > 0 {

@@ -17,8 +17,8 @@ type Run struct {
 	Class  uint8
 	Number uint64
 	First  uint64 // journal position of the first record
-	// disables compression, because the compressed length would leak data that shares a block with attacker-controlled
-	// input
+	// Plain disables compression, because the compressed length would leak data that shares a block with
+	// attacker-controlled input.
 	Plain bool
 }
 
@@ -70,6 +70,7 @@ func (b *Build) startBlock(position uint64) {
 	b.pending = b.pending[:0]
 	b.uncompressedBytes = 0
 	b.prevIngest = 0
+	// ids must be empty but not nil, because nil means that the block may hold any id.
 	b.block = Block{First: position, Ingest: emptySpan(), Event: emptySpan(), ids: []IDs{}}
 }
 
@@ -89,6 +90,7 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []by
 	if err := b.add(ctx, &batch, &o, len(batch.Body)+size); err != nil {
 		return err
 	}
+	// Compress the pending bytes, which end with this batch's header and batch.Body, so that the frame can follow them.
 	b.frames = append(b.a.packer.enc.EncodeAll(b.pending, b.frames), frame...)
 	b.pending = b.pending[:0]
 	return nil

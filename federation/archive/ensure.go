@@ -81,7 +81,8 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 			}
 		}
 		n := 1
-		// an interrupted fetch leaves a prefix, so all later blocks are missing too
+		// Without a damaged local file, fetch all remaining blocks at once: an interrupted fetch leaves a prefix, so
+		// all later blocks are missing too.
 		for old == nil && i+n < len(f.Blocks) {
 			n++
 		}
@@ -103,6 +104,7 @@ func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int
 		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, i)
 	}
 	next := i
+	// Piece 0 is the footer, so block i is piece i+1.
 	err := a.source.Pieces(ctx, d, i+1, n, func(p []byte) error {
 		if next == i+n || Digest(gmcrypto.SM3(p)) != f.Blocks[next].Digest {
 			return fmt.Errorf("%w: received block %d differs from the one requested", ErrDamaged, next)
@@ -140,8 +142,8 @@ func (a *Archive) quarantine(d Digest) error {
 	return nil
 }
 
-// Pieces implements Source for the segments stored on this node. If a piece is damaged, it is not served and the
-// segment is marked for repair.
+// Pieces implements Source for the segments stored on this node. Piece 0 is the encrypted footer, and piece i is
+// encrypted block i-1. If a piece is damaged, it is not served and the segment is marked for repair.
 func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error {
 	sealed, err := a.readLocalFooter(d)
 	if err != nil {

@@ -23,7 +23,7 @@ const (
 // Span is a range of times in nanoseconds since 1970, both ends included.
 type Span struct{ First, Last int64 }
 
-// Overlaps reports whether two spans overlap.
+// Overlaps reports whether two spans have a time in common.
 func (s Span) Overlaps(span Span) bool { return s.First <= span.Last && span.First <= s.Last }
 
 func (s Span) union(span Span) Span { return Span{min(s.First, span.First), max(s.Last, span.Last)} }
@@ -306,6 +306,7 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	records := uint64(0)
 	for i := range s.marks {
 		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
+		// Each mark must refer to an existing block, hold records, and follow the previous mark in block order.
 		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 ||
 			i > 0 && m.block <= s.marks[i-1].block {
 			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
