@@ -14,6 +14,8 @@ import (
 )
 
 const (
+	// A request holds the segment's digest, the index of the first piece and the number of pieces. A piece is the
+	// segment's encrypted footer or one of its blocks.
 	requestBytes  = 32 + 4 + 4
 	pieceBytesMax = 16 << 20 // the largest possible footer
 	// pieceTimeout limits the time to send or receive one piece.
@@ -76,6 +78,7 @@ func (c *Client) fetchFromNode(
 		return 0, err
 	}
 	defer func() { _ = conn.Close() }() // the transfer is over, so the error does not matter
+	// When ctx ends, a deadline in the past interrupts any blocked read or write.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	request := binary.BigEndian.AppendUint32(append(make([]byte, 0, requestBytes), d[:]...), uint32(first))
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
