@@ -103,6 +103,7 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 		count++
 	}
 	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second meta page is one page into the file
+		// If the first meta page is valid, it gives the page size. Otherwise every power of two is tried.
 		if ok && at != m.pageBytes {
 			continue
 		}
@@ -245,6 +246,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		return damagedErrorf("page %d holds no tree", id)
 	}
 	kind, count := u16(b[8:]), u16(b[10:])
+	// The node must be a leaf or a non-empty branch, and its element headers must fit in it.
 	if kind != leafPage && (kind != branchPage || count == 0) || headerBytes*(count+1) > uint64(len(b)) {
 		return damagedErrorf("page %d is neither branch nor leaf", id)
 	}
@@ -261,6 +263,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 			keyBytes = u32(element[8:])
 			valueBytes = u32(element[12:])
 		}
+		// The key and the value must lie within the node, and the keys must be strictly ascending.
 		if keyOffset+keyBytes+valueBytes > uint64(len(element)) ||
 			bytes.Compare(prevKey, element[keyOffset:keyOffset+keyBytes]) >= 0 {
 			return damagedErrorf("key %d of page %d is out of place", i, id)

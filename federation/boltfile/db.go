@@ -43,7 +43,8 @@ type DB struct {
 	damage  atomic.Pointer[error]
 }
 
-// Open checks and opens the file, or creates it. For sealed, see Options.Sealed.
+// Open checks and opens the file, or creates it. Set sealed if the values are encrypted, so that a run of zeros in a
+// value counts as damage.
 func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 	d := &DB{sealed: sealed}
 	info, err := os.Stat(path)
