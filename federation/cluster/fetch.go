@@ -26,8 +26,8 @@ const fetchChunkBytes = 1 << 20
 // cluster in dir must be closed.
 func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
 	defer func() { _ = from.Close() }() // the transfer is over
-	unbind := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
-	defer unbind()
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
+	defer stopWatchingContext()
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("fetching the state of another node: %w", errors.Join(err, ctx.Err()))
@@ -46,13 +46,13 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return err
 	}
-	have, err := snaps.List()
+	localSnapshots, err := snaps.List()
 	if err != nil {
 		return fmt.Errorf("listing the snapshots in %s: %w", dir, err)
 	}
-	if len(have) > 0 && have[0].Index > head.Index {
+	if len(localSnapshots) > 0 && localSnapshots[0].Index > head.Index {
 		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index,
-			have[0].Index)
+			localSnapshots[0].Index)
 	}
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
 	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration,

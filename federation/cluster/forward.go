@@ -65,8 +65,8 @@ func (c *Cluster) callLeader(ctx context.Context, leader string, op operation, p
 	ctx, cancel := context.WithTimeout(ctx, forwardTimeout+enqueueTimeout) // longer than the leader's own timeout
 	defer cancel()
 	return c.roundTrip(ctx, leader, op, payload, func() bool {
-		now, _ := c.Leader()
-		return now == leader
+		currentLeader, _ := c.Leader()
+		return currentLeader == leader
 	})
 }
 

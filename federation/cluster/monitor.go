@@ -42,8 +42,8 @@ func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
 type monitor struct {
 	c               *Cluster
 	bytesAtSnapshot uint64 // log bytes written when the last snapshot was requested
-	trailing        uint64
-	space           int32
+	trailingEntries uint64
+	spaceLevel      int32
 	snapshotDone    chan struct{} // closed when the latest snapshot has finished; nil before the first
 }
 
@@ -68,14 +68,14 @@ func (m *monitor) checkSpace() {
 	case free < c.cfg.FreeBytesMin:
 		space = spaceLow
 	}
-	if space != m.space {
+	if space != m.spaceLevel {
 		c.cfg.Logger.Warn("disk space has changed", "free_bytes", free, "refusing_proposals", space != spaceOK,
 			"below_bytes", c.cfg.FreeBytesMin)
 	}
-	if m.space == spaceOK && space != spaceOK {
+	if m.spaceLevel == spaceOK && space != spaceOK {
 		c.lowSince.Store(time.Now().UnixNano())
 	}
-	m.space = space
+	m.spaceLevel = space
 	c.spaceLevel.Store(space)
 }
 
@@ -134,13 +134,13 @@ func (m *monitor) checkLog() {
 	r := c.raft.Load()
 	entries := logs.entries.Load()
 	bytes := logs.bytes.Load()
-	if trailing := trailingEntries(c.cfg.TrailingBytes, entries, bytes); trailing != m.trailing {
+	if trailing := trailingEntries(c.cfg.TrailingBytes, entries, bytes); trailing != m.trailingEntries {
 		rc := r.ReloadableConfig()
 		rc.TrailingLogs = trailing
 		if err := r.ReloadConfig(rc); err != nil {
 			c.cfg.Logger.Warn("updating the number of retained log entries failed", "error", err)
 		}
-		m.trailing = trailing
+		m.trailingEntries = trailing
 	}
 	if bytes-m.bytesAtSnapshot < c.cfg.SnapshotBytes {
 		return

@@ -123,15 +123,15 @@ func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, er
 func (c *Cluster) proposeLoop() {
 	defer close(c.proposerDone)
 	slots := make(chan struct{}, maxBatchesInFlight)
-	var carry *proposal // received, but did not fit into the last batch
+	var overflow *proposal // received, but did not fit into the last batch
 	for {
 		select {
 		case slots <- struct{}{}:
 		case <-c.stopping:
-			failClosed(carry)
+			failClosed(overflow)
 			return
 		}
-		first := carry
+		first := overflow
 		if first == nil {
 			select {
 			case first = <-c.calls:
@@ -140,7 +140,7 @@ func (c *Cluster) proposeLoop() {
 			}
 		}
 		var batch []*proposal
-		batch, carry = c.gatherBatch(first)
+		batch, overflow = c.gatherBatch(first)
 		c.dispatch(batch, func() { <-slots })
 	}
 }
@@ -152,7 +152,7 @@ func failClosed(p *proposal) {
 }
 
 // gatherBatch adds the waiting proposals to first, up to the capacity of one entry.
-func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, carry *proposal) {
+func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, overflow *proposal) {
 	batch = []*proposal{first}
 	count, size := len(first.cmds), first.bytes
 	for count < fsm.EntryCommandsMax && size < fsm.EntryBytesTarget {

@@ -38,10 +38,10 @@ func (c *Cluster) Catchup(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		waiting, cancel := context.WithTimeout(ctx, readRoundTimeout)
+		waitCtx, cancel := context.WithTimeout(ctx, readRoundTimeout)
 		defer cancel()
-		err = c.cfg.FSM.WaitApplied(waiting, index)
-		if err != nil && waiting.Err() != nil && ctx.Err() == nil {
+		err = c.cfg.FSM.WaitApplied(waitCtx, index)
+		if err != nil && waitCtx.Err() != nil && ctx.Err() == nil {
 			return fmt.Errorf("%w: this node is behind entry %d", ErrNoLeader, index)
 		}
 		return err

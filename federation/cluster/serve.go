@@ -23,8 +23,8 @@ func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// Cancellation aborts pending I/O through a deadline in the past. SetDeadline fails only if conn is already closed.
-	unbind := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	defer unbind()
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	defer stopWatchingContext()
 	c.serving.Go(func() {
 		defer cancel()
 		select {
