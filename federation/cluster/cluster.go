@@ -18,6 +18,7 @@ type Cluster struct {
 	log     *logAdapter
 	storage *storage
 	layer   *trackedLayer
+	// notices tells followers of a commit at once, without waiting for the next entry.
 	notices commitNotifier
 
 	calls    chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
@@ -28,7 +29,8 @@ type Cluster struct {
 	failed   chan struct{}     // closed when storage has failed
 
 	raft atomic.Pointer[raft.Raft]
-	// state digest at the last mark entry (see compare.go); nil before the first
+	// lastDigest is the digest of the state at the last mark entry, which the leader commits so that all replicas
+	// compare their states at the same index (see compare.go). It is nil before the first mark.
 	lastDigest   atomic.Pointer[stateDigest]
 	spaceLevel   atomic.Int32 // spaceOK, spaceLow or spaceCritical
 	lowSince     atomic.Int64 // when spaceLevel last left spaceOK, in Unix nanoseconds
@@ -134,6 +136,7 @@ func (c *Cluster) Run(ctx context.Context) error {
 	c.raft.Store(r)
 	close(c.started)
 	observed := make(chan raft.Observation, 16)
+	// The observer does not block raft: an observation is dropped if the channel is full.
 	observer := raft.NewObserver(observed, false, isLeadershipChange)
 	r.RegisterObserver(observer)
 

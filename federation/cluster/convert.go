@@ -118,6 +118,7 @@ func Resume(cfg Config, h History) error {
 		slices.Sort(names)
 		// The node's rank among the sorted names makes the index unique to this node.
 		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
+		// An empty entry moves the state's applied index to the new index.
 		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
 			return err
 		}

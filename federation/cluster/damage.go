@@ -82,6 +82,7 @@ func (s *storage) verifyLog() error {
 		var l raft.Log
 		err := boltfile.Guard(func() error { return s.logs.walStore.GetLog(i, &l) })
 		switch {
+		// An error from the operating system does not prove that the log is damaged.
 		case errors.As(err, new(syscall.Errno)):
 			return fmt.Errorf("reading log entry %d: %w", i, err)
 		case err != nil:

@@ -26,6 +26,7 @@ const fetchChunkBytes = 1 << 20
 // cluster in dir must be closed.
 func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
 	defer func() { _ = from.Close() }() // the transfer is over
+	// Cancellation aborts pending I/O through a deadline in the past.
 	stopWatchingContext := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
 	defer stopWatchingContext()
 	defer func() {
@@ -70,7 +71,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return err
 	}
-	// Keep preserves the current state file for diagnosis before it is replaced.
+	// The current state file is preserved for diagnosis before it is replaced.
 	if err := state.Keep(); err != nil {
 		return errors.Join(err, content.Close())
 	}

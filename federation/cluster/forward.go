@@ -108,6 +108,7 @@ func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted 
 				return
 			case <-changed:
 				continue
+			// The context has ended or raft has stopped: leave the loop and abort the I/O.
 			case <-ctx.Done():
 			case <-c.stopped:
 			}

@@ -19,7 +19,8 @@ import (
 )
 
 // A node that has lost its log no longer knows which entries it acknowledged or how it voted. DropLog records that on
-// disk, and Open then fails until Rejoin, Reseed or Refound has made it safe to vote again.
+// disk, and Open then fails until it is safe to vote again: after Rejoin (from the leader's state), Reseed (from this
+// node's own state) or Refound (as a new cluster of one node).
 
 // ErrLogLost means that the log was dropped and has not been replaced yet. It wraps ErrMissing.
 var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w",
@@ -76,7 +77,7 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	return repairStorage(cfg, func(*storage, *Config) error { return nil })
 }
 
-// commitMark asks the leader on conn to commit a mark entry (see compare.go), and waits for the result.
+// commitMark asks the leader on conn to commit a mark entry, which does not change the state, and waits for the result.
 func commitMark(ctx context.Context, conn net.Conn) error {
 	payload, err := encodeProposal([]ledger.Command{{Kind: fsm.KindMark}})
 	if err != nil {

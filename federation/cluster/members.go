@@ -104,6 +104,8 @@ func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte,
 	})
 }
 
+// addVoterAsLeader performs AddVoter on the leader: it adds the node as a non-voter, waits until it has caught up, and
+// then promotes it.
 func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) error {
 	if node == "" || address == "" || len(node) > textBytesMax || len(address) > textBytesMax {
 		return fmt.Errorf("%w: name and address are needed", ledger.ErrInvalid)

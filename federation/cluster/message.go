@@ -55,8 +55,9 @@ const (
 	opRemove    operation = 4
 	opServers   operation = 5
 	opProgress  operation = 6
-	opSum       operation = 7
-	opSnapshot  operation = 8
+	// opSum asks for the digest of the state at the last mark, an entry at which all replicas compare their states.
+	opSum      operation = 7
+	opSnapshot operation = 8
 )
 
 type status byte
@@ -94,6 +95,7 @@ func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 	if head[0] != protocolVersion || n > frameBytesMax {
 		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, head[0], n)
 	}
+	// A small payload is allocated at once. The announced length of a large one is not trusted.
 	if n <= frameEagerBytesMax {
 		payload = make([]byte, n)
 		if _, err := io.ReadFull(r, payload); err != nil {
@@ -186,6 +188,7 @@ func appendText(b []byte, s string) []byte {
 }
 
 func encodeProposal(cmds []ledger.Command) ([]byte, error) {
+	// The number of entries is filled in at the end.
 	b := binary.BigEndian.AppendUint16(nil, 0)
 	count := uint16(0)
 	for len(cmds) > 0 {

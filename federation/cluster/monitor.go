@@ -42,6 +42,7 @@ func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
 type monitor struct {
 	c               *Cluster
 	bytesAtSnapshot uint64 // log bytes written when the last snapshot was requested
+	// trailingEntries is the number of entries that raft was last told to keep after a snapshot.
 	trailingEntries uint64
 	spaceLevel      int32
 	snapshotDone    chan struct{} // closed when the latest snapshot has finished; nil before the first

@@ -151,7 +151,8 @@ func failClosed(p *proposal) {
 	}
 }
 
-// gatherBatch adds the waiting proposals to first, up to the capacity of one entry.
+// gatherBatch adds the waiting proposals to first, up to the capacity of one entry. overflow is a proposal that was
+// received but did not fit, or nil.
 func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, overflow *proposal) {
 	batch = []*proposal{first}
 	count, size := len(first.cmds), first.bytes

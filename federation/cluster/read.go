@@ -102,6 +102,8 @@ func (c *Cluster) readLoop() {
 	}
 }
 
+// readRound finds one read index for the whole batch. A follower asks the leader on behalf of its own reads, and fails
+// the reads that other nodes forwarded to it.
 func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), readRoundTimeout)
 	defer cancel()

@@ -89,6 +89,7 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		return 0, 0, fmt.Errorf("reading the log: %w", err)
 	}
 	index, _ := cfg.FSM.Applied()
+	// The log has entries that are not applied yet, but it begins after the next one that the state needs.
 	if index < last && index+1 < first {
 		return 0, 0, fmt.Errorf(
 			"the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)

@@ -126,6 +126,7 @@ func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byt
 			return nil, ErrNoLeader
 		}
 		return encodeServers(c.Servers()), nil
+	// opProgress and opSum ask for this node's applied index and its latest state digest. Any node answers them.
 	case opProgress:
 		index, _ := c.cfg.FSM.Applied()
 		return binary.BigEndian.AppendUint64(nil, index), cur.finish()

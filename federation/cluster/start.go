@@ -132,6 +132,7 @@ func (s *storage) reconcile(cfg *Config) error {
 	case applied > max(last, snapIndex, contentIndex):
 		return fmt.Errorf("the state has applied entry %d, but the log in %s ends at %d: log and state do not belong together: %w",
 			applied, s.logs.dir, max(last, snapIndex), ErrLogDamaged)
+	// The last applied entry is still in the log, where it must have the same term.
 	case applied >= first && applied <= last && applied > 0:
 		var l raft.Log
 		if err := s.logs.GetLog(applied, &l); err != nil {
