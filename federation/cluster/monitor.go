@@ -94,7 +94,7 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 	case held && free < cfg.FreeBytesMin/4:
 		cfg.Logger.Error("the disk is full: releasing the space reserved for revocation, expiry and shedding",
 			"free_bytes", free, "kept_bytes", r.Bytes)
-		err = r.Give()
+		err = r.Release()
 	case !held && free/3 > cfg.FreeBytesMin:
 		err = r.Hold()
 	default:

@@ -6,3 +6,10 @@ package durable
 func Room(path string, bytes uint64) error {
 	return CheckFreeSpace(path, bytes)
 }
+
+// Give is the earlier name of [Reserve.Release].
+//
+// Deprecated: Use [Reserve.Release].
+func (r Reserve) Give() error {
+	return r.Release()
+}

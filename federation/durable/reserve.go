@@ -22,7 +22,7 @@ func (r Reserve) Hold() (err error) {
 	}
 	defer func() {
 		if err = errors.Join(err, f.Close()); err != nil {
-			err = fmt.Errorf("reserving %d bytes of disk space: %w", r.Bytes, errors.Join(err, r.Give()))
+			err = fmt.Errorf("reserving %d bytes of disk space: %w", r.Bytes, errors.Join(err, r.Release()))
 		}
 	}()
 	return Allocate(f, 0, r.Bytes)
@@ -34,8 +34,8 @@ func (r Reserve) Held() bool {
 	return err == nil
 }
 
-// Give releases the reserved space by deleting the file. It is idempotent.
-func (r Reserve) Give() error {
+// Release releases the reserved space by deleting the file. It is idempotent.
+func (r Reserve) Release() error {
 	if err := os.Remove(r.Path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("giving up reserved disk space: %w", err)
 	}

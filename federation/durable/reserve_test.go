@@ -21,7 +21,7 @@ func TestReserve(t *testing.T) {
 		t.Fatalf("%v, %v", info, err)
 	}
 	for range 2 {
-		if err := r.Give(); err != nil || r.Held() {
+		if err := r.Release(); err != nil || r.Held() {
 			t.Fatalf("given up: %v, held %v", err, r.Held())
 		}
 	}
