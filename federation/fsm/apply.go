@@ -65,15 +65,15 @@ type change struct{ table, topic string }
 
 // batch is the outcome of applying consecutive log entries in one transaction.
 type batch struct {
-	responses []any           // one per log: []ledger.Result, or an error for an entry that was not applied
-	changed   map[change]bool // tables and topics changed by accepted commands
-	commands  int             // commands dispatched to tables, including follow-ups
-	refused   int             // refused commands from the log
-	skipped   int             // unknown but ignorable
-	unaudited int             // commands whose audit record could not be written
-	panics    []string        // table panics, each with its value, table and stack
-	marked    bool            // the last entry had a KindMark command; later entries need another transaction
-	at        position        // position after the last entry
+	responses    []any           // one per log: []ledger.Result, or an error for an entry that was not applied
+	changed      map[change]bool // tables and topics changed by accepted commands
+	commands     int             // commands dispatched to tables, including follow-ups
+	refused      int             // refused commands from the log
+	skipped      int             // unknown but ignorable
+	unaudited    int             // commands whose audit record could not be written
+	panics       []string        // table panics, each with its value, table and stack
+	endsWithMark bool            // the last entry had a KindMark command; later entries need another transaction
+	at           position        // position after the last entry
 }
 
 // commandPos locates a command by its log index and its offset within the entry.
@@ -127,7 +127,7 @@ func applyLogs(
 			out.responses[i] = results
 		}
 		out.at = position{index: l.Index, term: l.Term}
-		if out.marked {
+		if out.endsWithMark {
 			out.responses = out.responses[:i+1]
 			break
 		}
@@ -158,7 +158,7 @@ func applyEntry(
 	for i := range cmds {
 		c := &cmds[i]
 		if c.Kind == KindMark {
-			out.marked = true
+			out.endsWithMark = true
 			continue
 		}
 		if err := reg.check(c); err != nil {

@@ -106,7 +106,7 @@ func (f *FSM) Keep() error {
 
 // recordAside records why the state file was set aside. The reason is nil if the file was usable.
 func (f *FSM) recordAside(reason error) {
-	f.aside = reason
+	f.asideReason = reason
 	if reason != nil {
 		f.stats.Unreadable++
 	}
@@ -119,10 +119,10 @@ func (f *FSM) countIgnoredCheckpoint(s *store) {
 	}
 }
 
-// Aside returns the reason why the state file was set aside as unusable when it was last opened, or nil if it was
+// SetAsideReason returns the reason why the state file was set aside as unusable when it was last opened, or nil if it was
 // usable.
-func (f *FSM) Aside() error {
+func (f *FSM) SetAsideReason() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.aside
+	return f.asideReason
 }

@@ -48,7 +48,7 @@ func TestAStateThatCannotBeReadIsSetAside(t *testing.T) {
 			continue
 		}
 		index, _ := f.Applied()
-		if why := f.Aside(); why != nil {
+		if why := f.SetAsideReason(); why != nil {
 			aside++
 			kept, err := os.ReadFile(path + ".aside")
 			if err != nil || !bytes.Equal(kept, damaged) || index != 0 ||

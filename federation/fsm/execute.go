@@ -92,10 +92,10 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 // writeAuditRecord applies the audit command that Spec.Trail returns for a finished command. A failure must not fail
 // that command, so it returns an *undoError and the transaction is retried without the audit record.
 func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result ledger.Result, out *batch) error {
-	if reg.trail == nil {
+	if reg.auditCommand == nil {
 		return nil
 	}
-	record := reg.trail(c, result)
+	record := reg.auditCommand(c, result)
 	if record == nil {
 		return nil
 	}

@@ -26,16 +26,16 @@ type FSM struct {
 
 	avoidRedo atomic.Bool
 
-	mu       sync.Mutex
-	failed   chan struct{} // closed when the state machine stops; replaced by Reopen
-	cur      *store        // nil after Close
-	at       position
-	replayed uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
-	fatal    error
-	aside    error // why the state file was set aside when last opened
-	stats    Stats
-	watch    watchers
-	marks    chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
+	mu            sync.Mutex
+	failed        chan struct{} // closed when the state machine stops; replaced by Reopen
+	current       *store        // nil after Close
+	at            position
+	receivedIndex uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
+	fatal         error
+	asideReason   error // why the state file was set aside when last opened
+	stats         Stats
+	watch         watchers
+	marks         chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
 	// closeOnce closes the store and remembers the result. It is nil until Close is called.
 	closeOnce func() error
 }
@@ -69,7 +69,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 		return nil, fmt.Errorf("opening the state: %w", err)
 	}
 	path := filepath.Join(dir, stateFile)
-	s, aside, err := openRecovered(path, reg)
+	s, asideReason, err := openRecovered(path, reg)
 	if err != nil {
 		return nil, err
 	}
@@ -81,9 +81,9 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), cur: s, at: at, marks: make(chan *Mark, 1)}
+	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, at: at, marks: make(chan *Mark, 1)}
 	f.watch.init()
-	f.recordAside(aside)
+	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
 	return f, nil
 }
@@ -91,8 +91,8 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 // Close waits for open read transactions to end and closes the state. Later calls return the same result.
 func (f *FSM) Close() error {
 	f.mu.Lock()
-	if s := f.cur; s != nil {
-		f.cur = nil
+	if s := f.current; s != nil {
+		f.current = nil
 		f.closeOnce = sync.OnceValue(s.close)
 	} else if f.closeOnce == nil { // a Reopen has failed
 		f.closeOnce = func() error { return nil }
@@ -107,11 +107,11 @@ func (f *FSM) Close() error {
 func (f *FSM) acquireStore() (*store, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.cur == nil {
+	if f.current == nil {
 		return nil, ErrClosed
 	}
-	f.cur.acquire()
-	return f.cur, nil
+	f.current.acquire()
+	return f.current, nil
 }
 
 // Check returns an error if this node cannot apply c. A proposer calls it first, so that it cannot stop the replicas
@@ -130,8 +130,8 @@ func (f *FSM) Failed() <-chan struct{} {
 // concurrently with Apply. It waits for current readers, and new readers get ErrClosed until a call to Reopen succeeds.
 func (f *FSM) Reopen() error {
 	f.mu.Lock()
-	old, closeOnce := f.cur, f.closeOnce
-	f.cur = nil
+	old, closeOnce := f.current, f.closeOnce
+	f.current = nil
 	f.dropMark()
 	f.mu.Unlock()
 	if closeOnce != nil {
@@ -142,7 +142,7 @@ func (f *FSM) Reopen() error {
 			return fmt.Errorf("closing the state: %w", err)
 		}
 	}
-	s, aside, err := openRecovered(f.path, f.reg)
+	s, asideReason, err := openRecovered(f.path, f.reg)
 	if err != nil {
 		return err
 	}
@@ -155,10 +155,10 @@ func (f *FSM) Reopen() error {
 	if f.closeOnce != nil { // closed meanwhile
 		return errors.Join(ErrClosed, s.close())
 	}
-	f.cur = s
+	f.current = s
 	f.at = at
-	f.replayed = 0
-	f.recordAside(aside)
+	f.receivedIndex = 0
+	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
 	if f.fatal != nil {
 		f.fatal = nil
@@ -241,7 +241,7 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 		return nil, f.stop(err)
 	}
 	f.publishBatch(out, logs[:len(out.responses)])
-	if out.marked {
+	if out.endsWithMark {
 		f.publishMark(s, out.at.index)
 	}
 	return out, nil
@@ -326,7 +326,7 @@ func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 	f.stats.Panics += uint64(len(out.panics))
 	f.stats.Untold += uint64(out.unaudited)
 	f.at = out.at
-	f.replayed = max(f.replayed, logs[len(logs)-1].Index)
+	f.receivedIndex = max(f.receivedIndex, logs[len(logs)-1].Index)
 	f.watch.notifyApplied()
 	for c := range out.changed {
 		f.watch.notifyChanged(c)

@@ -37,7 +37,7 @@ func (m *Mark) release() {
 func (f *FSM) publishMark(s *store, index uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.cur != s { // closing
+	if f.current != s { // closing
 		return
 	}
 	tx, err := s.db.Begin(false)

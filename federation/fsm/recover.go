@@ -19,7 +19,7 @@ import (
 
 // openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
 // checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again.
-func openRecovered(path string, reg *registry) (s *store, aside, err error) {
+func openRecovered(path string, reg *registry) (s *store, asideReason, err error) {
 	redoData, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return openReadable(path, reg.names)
@@ -33,12 +33,12 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
 	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
-	s, aside, err = openReadable(path, nil)
+	s, asideReason, err = openReadable(path, nil)
 	if err != nil {
 		return nil, nil, err
 	}
 	s.ignoredCheckpoint = ignored
-	if aside == nil && len(logs) > 0 {
+	if asideReason == nil && len(logs) > 0 {
 		err = reapply(s, reg, logs)
 	}
 	if err == nil {
@@ -53,7 +53,7 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	return s, aside, nil
+	return s, asideReason, nil
 }
 
 // errForeignCheckpoint means that the redo file's checkpoint belongs to a different state file.
@@ -116,13 +116,13 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 	var newest uint64
 	for id := range 2 {
 		page := metas[id*storePageBytes : (id+1)*storePageBytes]
-		tx, original, ok := boltfile.ParseMetaPage(page, id)
+		txID, reconstructed, ok := boltfile.ParseMetaPage(page, id)
 		if !ok {
 			continue
 		}
 		valid++
-		newest = max(newest, tx)
-		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(original)) {
+		newest = max(newest, txID)
+		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(reconstructed)) {
 			recorded++
 		}
 	}

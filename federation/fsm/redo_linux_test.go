@@ -68,8 +68,8 @@ func TestAFailedCommitRecoversFromTheRedoFile(t *testing.T) {
 	if err := f.Reopen(); err != nil {
 		t.Fatal(err)
 	}
-	if f.Aside() != nil || fsmtest.Hash(t, f) != want {
-		t.Fatalf("another state; set aside: %v", f.Aside())
+	if f.SetAsideReason() != nil || fsmtest.Hash(t, f) != want {
+		t.Fatalf("another state; set aside: %v", f.SetAsideReason())
 	}
 	f.ApplyBatch(failing)
 	if index, _ := f.Applied(); f.Err() != nil || index != 4 {

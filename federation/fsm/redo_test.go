@@ -105,9 +105,9 @@ func openIn(t *testing.T, dir string, specs ...fsm.Spec) *fsm.FSM {
 func opensAs(t *testing.T, what, dir string, want [32]byte, specs ...fsm.Spec) {
 	t.Helper()
 	f := openIn(t, dir, specs...)
-	if f.Aside() != nil || fsmtest.Hash(t, f) != want {
+	if f.SetAsideReason() != nil || fsmtest.Hash(t, f) != want {
 		index, _ := f.Applied()
-		t.Fatalf("%s: another state, at entry %d; set aside: %v", what, index, f.Aside())
+		t.Fatalf("%s: another state, at entry %d; set aside: %v", what, index, f.SetAsideReason())
 	}
 	if err := f.Close(); err != nil {
 		t.Fatal(err)

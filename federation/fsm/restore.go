@@ -89,11 +89,11 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 // swap makes the restored store the current one.
 func (f *FSM) swap(s *store, at position) error {
 	f.mu.Lock()
-	old := f.cur
+	old := f.current
 	if old != nil {
-		f.cur = s
+		f.current = s
 		f.at = at
-		f.replayed = at.index
+		f.receivedIndex = at.index
 		f.stats.Restores++
 		f.watch.notifyAll()
 	}

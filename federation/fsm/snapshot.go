@@ -61,7 +61,7 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	fatal := f.fatal
 	at := f.at
-	replayed := f.replayed
+	replayed := f.receivedIndex
 	f.mu.Unlock()
 	if fatal != nil {
 		// The state lacks entries that Raft considers applied.

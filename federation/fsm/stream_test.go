@@ -32,7 +32,7 @@ func readStream(b []byte) (items int, err error) {
 		if err != nil {
 			return items, err
 		}
-		if len(it.key) > keyBytesMax || len(it.value) > len(b) || len(d.last) > bucketDepthMax+1 {
+		if len(it.key) > keyBytesMax || len(it.value) > len(b) || len(d.lastKeys) > bucketDepthMax+1 {
 			panic("an item beyond the limits")
 		}
 		items++

@@ -45,9 +45,9 @@ type tableInfo struct {
 
 // registry maps every known kind to its table. It is read-only after newRegistry.
 type registry struct {
-	kinds map[uint16]tableInfo
-	names []string // sorted
-	trail func(*ledger.Command, ledger.Result) *ledger.Command
+	kinds        map[uint16]tableInfo
+	names        []string // sorted
+	auditCommand func(*ledger.Command, ledger.Result) *ledger.Command
 }
 
 // newRegistry checks the specs and reports every mistake at once.
@@ -65,11 +65,11 @@ func newRegistry(specs []Spec) (*registry, error) {
 		case s.Table == nil:
 			problems = append(problems, fmt.Errorf("table %q: no table given", s.Name))
 		}
-		if s.Trail != nil && r.trail != nil {
+		if s.Trail != nil && r.auditCommand != nil {
 			problems = append(problems, fmt.Errorf("table %q: another table already records the audit trail", s.Name))
 		}
 		if s.Trail != nil {
-			r.trail = s.Trail
+			r.auditCommand = s.Trail
 		}
 		seen[s.Name] = true
 		for _, k := range s.Kinds {

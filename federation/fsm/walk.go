@@ -85,18 +85,18 @@ type item struct {
 
 // itemReader decodes items and checks nesting and order.
 type itemReader struct {
-	r    *bufio.Reader
-	last [][]byte // last key seen at the top level and in each open bucket
+	r        *bufio.Reader
+	lastKeys [][]byte // last key seen at the top level and in each open bucket
 }
 
 func newItemReader(r io.Reader) *itemReader {
-	return &itemReader{r: bufio.NewReaderSize(r, 64<<10), last: [][]byte{nil}}
+	return &itemReader{r: bufio.NewReaderSize(r, 64<<10), lastKeys: [][]byte{nil}}
 }
 
 // next returns the next item, or io.EOF after the last one at the top level.
 func (r *itemReader) next() (item, error) {
 	tag, err := r.r.ReadByte()
-	if errors.Is(err, io.EOF) && len(r.last) > 1 {
+	if errors.Is(err, io.EOF) && len(r.lastKeys) > 1 {
 		return item{}, fmt.Errorf("%w: ends inside a bucket", ErrCorrupt)
 	}
 	if err != nil {
@@ -105,7 +105,7 @@ func (r *itemReader) next() (item, error) {
 	it := item{tag: tag}
 	switch {
 	case tag == itemEnter:
-		if len(r.last) > bucketDepthMax {
+		if len(r.lastKeys) > bucketDepthMax {
 			return item{}, fmt.Errorf("%w: buckets nested deeper than %d", ErrCorrupt, bucketDepthMax)
 		}
 		it.key, err = r.readKey()
@@ -117,8 +117,8 @@ func (r *itemReader) next() (item, error) {
 			return item{}, wrapTruncation(err)
 		}
 		it.sequence = binary.BigEndian.Uint64(seq[:])
-		r.last = append(r.last, nil)
-	case tag == itemPair && len(r.last) > 1:
+		r.lastKeys = append(r.lastKeys, nil)
+	case tag == itemPair && len(r.lastKeys) > 1:
 		it.key, err = r.readKey()
 		if err != nil {
 			return item{}, err
@@ -127,10 +127,10 @@ func (r *itemReader) next() (item, error) {
 		if err != nil {
 			return item{}, err
 		}
-	case tag == itemLeave && len(r.last) > 1:
-		r.last = r.last[:len(r.last)-1]
+	case tag == itemLeave && len(r.lastKeys) > 1:
+		r.lastKeys = r.lastKeys[:len(r.lastKeys)-1]
 	default:
-		return item{}, fmt.Errorf("%w: item %d at depth %d", ErrCorrupt, tag, len(r.last)-1)
+		return item{}, fmt.Errorf("%w: item %d at depth %d", ErrCorrupt, tag, len(r.lastKeys)-1)
 	}
 	return it, nil
 }
@@ -141,14 +141,14 @@ func (r *itemReader) readKey() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	top := len(r.last) - 1
-	if len(k) == 0 || r.last[top] != nil && bytes.Compare(k, r.last[top]) <= 0 {
+	top := len(r.lastKeys) - 1
+	if len(k) == 0 || r.lastKeys[top] != nil && bytes.Compare(k, r.lastKeys[top]) <= 0 {
 		return nil, fmt.Errorf("%w: keys out of order", ErrCorrupt)
 	}
 	if top == 0 && bytes.Equal(k, metaName) {
 		return nil, fmt.Errorf("%w: holds the state machine's own bucket", ErrCorrupt)
 	}
-	r.last[top] = k
+	r.lastKeys[top] = k
 	return k, nil
 }
 

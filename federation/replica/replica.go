@@ -89,7 +89,7 @@ func (r *Replica) recoverState(ctx context.Context) error {
 		r.unreadableLogged = n
 		r.cfg.Logger.Error(
 			"the state could not be read and has been set aside: rebuilding it from log and snapshots",
-			"error", r.cfg.State.Aside())
+			"error", r.cfg.State.SetAsideReason())
 	}
 	ignored := r.cfg.State.Stats().IgnoredCheckpoints
 	if ignored > r.ignoredCheckpoints {
