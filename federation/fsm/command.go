@@ -86,6 +86,7 @@ func encodeTime(t time.Time) (int64, error) {
 		return noTime, nil
 	}
 	ns := t.UnixNano()
+	// Unix nanoseconds overflow an int64 outside these years.
 	if y := t.Year(); y < 1678 || y > 2261 {
 		return 0, fmt.Errorf("time %s cannot be written in nanoseconds", t.Format(time.RFC3339))
 	}

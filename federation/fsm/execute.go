@@ -59,6 +59,7 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	for i, next := range tx.FollowUps() {
 		e.followUps++
 		e.followUpBytes += len(next.Body)
+		// Follow-ups are limited per command, in total number, in total size and in depth.
 		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax ||
 			depth == followUpDepthMax {
 			return nil, nil, &undoError{
@@ -67,6 +68,7 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 					e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}},
 			}
 		}
+		// A follow-up inherits the root command's time, actor and detail.
 		next.Version = max(next.Version, 1)
 		next.Flags = 0
 		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail

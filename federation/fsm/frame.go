@@ -31,6 +31,8 @@ type frameWriter struct {
 	total uint64
 }
 
+// newFrameWriter returns a writer whose digest continues from sum. The first 4 bytes of its buffer are reserved for the
+// frame's length.
 func newFrameWriter(w io.Writer, sum digestChain) *frameWriter {
 	return &frameWriter{w: w, sum: sum, buf: make([]byte, 4, 4+frameBytesMax)}
 }
@@ -72,6 +74,7 @@ func (f *frameWriter) finish() ([32]byte, error) {
 	if err := f.flush(); err != nil {
 		return [32]byte{}, err
 	}
+	// The terminator starts with a zero frame length, followed by the total.
 	end := binary.BigEndian.AppendUint64(make([]byte, 4, 12), f.total)
 	f.sum.add(end)
 	if f.w != nil {
@@ -137,6 +140,7 @@ func (f *frameReader) next() error {
 
 // verify reads the terminator, checks the length and the digest, and makes sure that no data follows.
 func (f *frameReader) verify() error {
+	// end holds the total, the digest, and one more byte that detects trailing data.
 	var end [8 + 32 + 1]byte
 	if err := readFull(f.r, end[:40]); err != nil {
 		return err

@@ -32,7 +32,7 @@ type FSM struct {
 	at            position
 	receivedIndex uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
 	fatal         error
-	asideReason   error // why the state file was set aside when last opened
+	asideReason   error // why the state file was renamed as unreadable when last opened; nil if it was readable
 	stats         Stats
 	watch         watchers
 	marks         chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
@@ -48,14 +48,14 @@ type Stats struct {
 	Refused   uint64 // commands a table refused
 	Skipped   uint64 // unknown commands that were allowed to be skipped
 	Panics    uint64 // commands refused because a table panicked
-	Untold    uint64 // commands applied without their audit record
+	Untold    uint64 // unaudited commands, which were applied without their audit record
 	Undone    uint64 // transactions retried because a command had to be undone
 	Replayed  uint64 // entries that had been applied before
 	Snapshots uint64 // snapshots begun
 	Restores  uint64 // snapshots restored
 
 	Unreadable         uint64 // unreadable state files that were set aside
-	IgnoredCheckpoints uint64 // redo files found that belonged to another state
+	IgnoredCheckpoints uint64 // redo (crash recovery) files that were ignored because they belonged to another state
 }
 
 // Open opens or creates the state in dir, creating dir with mode 0700 if needed. The specs list every table. It is an
@@ -216,6 +216,8 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 // errSplitBatch means that too many commands of a batch had to be undone, so its entries should be applied one by one.
 var errSplitBatch = errors.New("apply these entries one by one")
 
+// applyBatch applies logs in one transaction, up to and including the first entry with a KindMark command. An error
+// while applying, other than errSplitBatch, stops the state machine.
 func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	if err := f.Err(); err != nil {
 		return nil, err
@@ -287,6 +289,7 @@ func (f *FSM) transact(
 		}
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
+		// If bbolt flushes this commit itself, unused space at the end of the file may be filled with zeros first.
 		if !s.db.NoSync {
 			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
@@ -294,6 +297,7 @@ func (f *FSM) transact(
 		if err != nil {
 			return err
 		}
+		// The redo file may make the entries durable, so that bbolt can skip its own flushes.
 		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
 		committing = err == nil
 		return err

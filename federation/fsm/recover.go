@@ -18,7 +18,8 @@ import (
 )
 
 // openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
-// checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again.
+// checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again. If the state
+// file was unreadable and has been replaced by an empty one, asideReason says why.
 func openRecovered(path string, reg *registry) (s *store, asideReason, err error) {
 	redoData, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -122,6 +123,8 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 		}
 		valid++
 		newest = max(newest, txID)
+		// bbolt's own checksum covers neither the page header nor the padding, so the page is also compared in the form
+		// in which bbolt wrote it.
 		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(reconstructed)) {
 			recorded++
 		}
@@ -136,6 +139,7 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 		lastCommit := c.tx + uint64(len(c.sums)-1)
 		return recorded == 1 || newest == lastCommit
 	default:
+		// Both pages are intact. At least one must be recorded, and the file must not be older than the checkpoint.
 		return recorded > 0 && newest >= c.tx
 	}
 }
@@ -155,7 +159,7 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		}
 		for rest := logs; len(rest) > 0 && err == nil; {
 			var out *batch
-			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after a mark
+			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after an entry with a KindMark command
 			at = out.at
 			rest = rest[len(out.responses):]
 		}

@@ -23,7 +23,7 @@ type redoLog struct {
 	state *os.File // the file that db has open
 
 	file             *os.File  // nil until the first small transaction
-	checkpoint       *bbolt.Tx // keeps its pages from being reused; nil while bbolt flushes every commit
+	checkpoint       *bbolt.Tx // read transaction that keeps its pages from being reused; nil while bbolt flushes every commit
 	lastRecordOffset int64     // offset of the newest record
 	end              int64     // offset for the next record
 	seed             uint32    // the header's checksum, which seeds the records' checksums
@@ -145,6 +145,7 @@ func (r *redoLog) flushState() error {
 	return nil
 }
 
+// release ends the checkpoint and makes bbolt flush every commit again.
 func (r *redoLog) release() {
 	if r.checkpoint != nil {
 		_ = r.checkpoint.Rollback() // fails only if the read transaction has already ended

@@ -105,6 +105,7 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
 		size := int64(binary.BigEndian.Uint32(b[at:]))
 		rest := b[at+redoFrameBytes:]
+		// An impossible length or a wrong checksum marks the end of this checkpoint's records.
 		if size < redoSumsBytes || size > int64(len(rest)) ||
 			crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
 			break

@@ -67,6 +67,7 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 		// The state lacks entries that Raft considers applied.
 		return nil, fatal
 	}
+	// After a restart, Raft has not yet replayed the log up to the state's position.
 	if replayed < at.index {
 		return nil, ErrReplaying
 	}

@@ -98,6 +98,8 @@ func (w *watchers) init() {
 	w.changes = map[change]chan struct{}{}
 }
 
+// channelFor returns the channel for c. Once there are topicsMax channels, a new topic gets the channel of its whole
+// table.
 func (w *watchers) channelFor(c change) <-chan struct{} {
 	ch, ok := w.changes[c]
 	if !ok && c.topic != "" && len(w.changes) >= topicsMax {

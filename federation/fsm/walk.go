@@ -54,6 +54,7 @@ func writeBucket(w *bufio.Writer, name []byte, b *bbolt.Bucket, depth int) error
 	_, _ = w.Write(binary.BigEndian.AppendUint64(nil, b.Sequence()))
 	c := b.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
+		// A nil value denotes a nested bucket.
 		if v == nil {
 			if err := writeBucket(w, k, b.Bucket(k), depth+1); err != nil {
 				return err
@@ -86,7 +87,7 @@ type item struct {
 // itemReader decodes items and checks nesting and order.
 type itemReader struct {
 	r        *bufio.Reader
-	lastKeys [][]byte // last key seen at the top level and in each open bucket
+	lastKeys [][]byte // last key seen at the top level and in each open bucket, so the length is 1 outside all buckets
 }
 
 func newItemReader(r io.Reader) *itemReader {
