@@ -32,7 +32,7 @@ type Ledger struct {
 	committing bool
 	down       bool
 	commits    int
-	ids        uint64
+	lastID     uint64
 }
 
 type proposal struct {
@@ -63,10 +63,10 @@ func (l *Ledger) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.
 		l.stamp(&p.cmds[i])
 	}
 	l.waiting = append(l.waiting, p)
-	lead := !l.committing
+	isCommitter := !l.committing
 	l.committing = true
 	l.mu.Unlock()
-	if lead {
+	if isCommitter {
 		l.commitWaiting()
 	}
 	select {
@@ -84,8 +84,8 @@ func (l *Ledger) stamp(c *ledger.Command) {
 		c.At = l.Clock()
 	}
 	if c.ID == ([16]byte{}) {
-		l.ids++
-		binary.BigEndian.PutUint64(c.ID[8:], l.ids)
+		l.lastID++
+		binary.BigEndian.PutUint64(c.ID[8:], l.lastID)
 	}
 }
 
