@@ -225,6 +225,7 @@ func assertOnlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
 	err := f.View(func(tx *bbolt.Tx) error {
 		return tx.ForEach(func(bucket []byte, _ *bbolt.Bucket) error {
 			own := func(s fsm.Spec) bool { return s.Name == string(bucket) }
+			// A name that starts with a zero byte belongs to the state machine itself.
 			if bucket[0] != 0 && !slices.ContainsFunc(specs, own) {
 				t.Errorf("the table made a bucket of its own at the top: %q", bucket)
 			}

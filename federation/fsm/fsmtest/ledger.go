@@ -63,6 +63,7 @@ func (l *Ledger) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.
 		l.stamp(&p.cmds[i])
 	}
 	l.waiting = append(l.waiting, p)
+	// If no commit is running, this caller commits all waiting proposals.
 	isCommitter := !l.committing
 	l.committing = true
 	l.mu.Unlock()
