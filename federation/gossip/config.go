@@ -31,8 +31,9 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Tuning trades speed of detection against traffic and false alarms. A dead node is known after about
-// (nodes-1)·ProbeInterval/2 + ProbeInterval + SuspicionMult·ProbeInterval, at most twice the last term more.
+// Tuning trades speed of detection against traffic and false alarms. A dead node is detected after about
+// (nodes-1)·ProbeInterval/2 + ProbeInterval + SuspicionMult·ProbeInterval. The last term is the suspicion timeout,
+// which can grow to twice that length. The comment on each field ends with its default.
 type Tuning struct {
 	ProbeInterval    time.Duration // between probes of one random member each; 400 ms
 	ProbeTimeout     time.Duration // for an answer, before others are asked to probe; below ProbeInterval; 200 ms
@@ -114,7 +115,7 @@ func (c *Config) memberlistConfig(
 	m.DeadNodeReclaimTime = time.Nanosecond
 	m.HandoffQueueDepth = handoffQueueMax
 	m.EnableCompression = false
-	// the link already encrypts
+	// The transport already encrypts all traffic.
 	m.GossipVerifyIncoming = false
 	m.GossipVerifyOutgoing = false
 	m.Delegate = d
