@@ -124,13 +124,13 @@ type actorValue struct {
 	detail []byte
 }
 
-// WithActor returns a context whose proposals are attributed to an actor. The code that admits a caller (the local API,
-// a session of another site) calls it once.
+// WithActor returns a context whose proposals are attributed to an actor. sealedDetail is already encrypted and becomes
+// the commands' Detail. The code that admits a caller (the local API, a session of another site) calls it once.
 func WithActor(ctx context.Context, a Actor, sealedDetail []byte) context.Context {
 	return context.WithValue(ctx, actorKey{}, actorValue{a, sealedDetail})
 }
 
 func actorOf(ctx context.Context) (Actor, []byte) {
-	a, _ := ctx.Value(actorKey{}).(actorValue) // the zero Actor is ActorPart
+	a, _ := ctx.Value(actorKey{}).(actorValue) // the zero Actor is a service of the node, acting on its own
 	return a.actor, a.detail
 }
