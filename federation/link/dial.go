@@ -188,7 +188,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		return fail(reason, sentinel, carrierError(err))
 	}
 	stopClosing := closeOnContextDone(ctx, q)
-	c, theirs, err := t.authenticateOutgoing(ctx, q, call)
+	c, peerHello, err := t.authenticateOutgoing(ctx, q, call)
 	if closed := stopClosing(); err == nil && closed {
 		err = context.Cause(ctx)
 	}
@@ -206,11 +206,11 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		return fail(reasonTimeout, net.ErrClosed, net.ErrClosed)
 	}
 	// helloWait means that the peer is dialling too, and that its connection takes priority.
-	wait := theirs.flags&helloWait != 0
-	if wait {
+	peerDialWins := peerHello.flags&helloWait != 0
+	if peerDialWins {
 		t.awaitPeerConn(c)
 	}
-	chosen := t.registry.registerDialed(c, call.replaces != nil, wait)
+	chosen := t.registry.registerDialed(c, call.replaces != nil, peerDialWins)
 	if c.ended() { // it may have ended before it was registered
 		t.registry.remove(c)
 	}
@@ -218,7 +218,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		c.close(codeBusy)
 		return fail(reasonBusy, ErrBusy, errors.New("this node's connection limit is reached"))
 	}
-	if chosen == c && wait {
+	if chosen == c && peerDialWins {
 		c.sendControl(appendEmpty(nil, messagePromote))
 	}
 	t.stats.dialed.Add(1)
