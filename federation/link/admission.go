@@ -28,7 +28,7 @@ func (t *Transport) clearRevoked(by identity.Site) {
 }
 
 // Renewed notifies the transport that this node's identity has changed. Existing connections with other sites are
-// retired, so that new streams use new connections.
+// retired: their open streams continue, but new streams use new connections.
 func (t *Transport) Renewed() {
 	t.renewals.Add(1)
 	conns, _ := t.registry.snapshot()
@@ -53,6 +53,7 @@ func (t *Transport) readmit(conns []*conn) {
 			err = ErrUntrusted
 		}
 		if err == nil {
+			// Admitting KindLink means that the peer may be connected at all.
 			err = t.admit(p, KindLink)
 		}
 		if errors.Is(err, ErrNotReady) {

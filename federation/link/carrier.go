@@ -86,9 +86,10 @@ func carrierConfig() *quic.Config {
 		MaxConnectionReceiveWindow:     connWindowMaxBytes,
 		AllowConnectionWindowIncrease:  func(q *quic.Conn, _ uint64) bool { return slotOf(q).authenticated.Load() },
 		MaxIncomingStreams:             peerStreamsMax,
-		MaxIncomingUniStreams:          -1,
-		RequireStreamCreditRelease:     true, // credit is released when the handler returns, not when the peer resets
-		EnableDatagrams:                true,
+		// A negative value forbids unidirectional streams.
+		MaxIncomingUniStreams:      -1,
+		RequireStreamCreditRelease: true, // credit is released when the handler returns, not when the peer resets
+		EnableDatagrams:            true,
 	}
 }
 

@@ -72,6 +72,7 @@ type conn struct {
 	peerDrained     bool
 }
 
+// isSelfSigned reports whether the peer is not a node of any site, and so has only a self-signed certificate.
 func (c *conn) isSelfSigned() bool { return c.peer.Role != identity.RoleNode }
 
 // logLevel returns the level for logging link up and link down. Self-signed peers are logged at debug level, because

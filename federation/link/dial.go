@@ -210,6 +210,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if peerDialWins {
 		t.awaitPeerConn(c)
 	}
+	// chosen is the connection to use for this peer, which need not be c. It is nil if a connection limit is reached.
 	chosen := t.registry.registerDialed(c, call.replaces != nil, peerDialWins)
 	if c.ended() { // it may have ended before it was registered
 		t.registry.remove(c)

@@ -116,6 +116,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 	}
 	handshakeSlot.release()
 	if !c.isSelfSigned() {
+		// Later handshakes from this node's address use the limiter's pool for known addresses.
 		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
 	}
 	t.stats.accepted.Add(1)
@@ -163,6 +164,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	case <-ctx.Done():
 		return nil, false, context.Cause(ctx)
 	}
+	// early accepts the streams that the peer opens before it is authenticated.
 	early := t.acceptEarly(ctx, q)
 	defer early.stop()
 	first, err := early.next(ctx)
@@ -198,6 +200,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	c.instance = theirs.instance
 	c.advertise = theirs.advertise
 	c.serial = theirs.serial
+	// stop reports whether the peer opened too many streams.
 	if early.stop() {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}

@@ -73,6 +73,8 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 		return nil, false, errTooManyHandshakes
 	}
 	var victim *slot
+	// Refuse the connection at the overall limit, or if its network holds a quarter of that limit. If only the
+	// address's share or the pool is full, try to evict another connection, and refuse if none can be evicted.
 	switch sameIP := slotsFromIP(pool, ip); {
 	case l.total >= unauthenticatedMax || l.openByNetwork[network] >= unauthenticatedMax/4:
 		return nil, false, errTooManyHandshakes

@@ -29,6 +29,7 @@ func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Str
 			return nil, ctxDialError(target, ctx)
 		}
 		last = err
+		// Retry only if the connection was retired or has ended, because the next attempt then uses another one.
 		if c.usable() {
 			break
 		}
@@ -159,6 +160,7 @@ func (c *conn) datagramLoop() {
 			c.t.stats.datagramsUndecodable.Add(1)
 			continue
 		}
+		// Datagrams of KindLink are only padding for liveness checks.
 		if k := Kind(plain[0]); k != KindLink {
 			c.dispatchDatagram(k, plain[1:])
 		}

@@ -151,6 +151,7 @@ func (r *registry) dropLocked(p *peerConns, c *conn) {
 		p.spare = nil
 	}
 	if p.primary == c {
+		// The spare connection, or else any usable one, becomes the primary.
 		next := p.spare
 		p.spare = nil
 		for o := range p.all {
@@ -197,6 +198,7 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 		if call != nil {
 			actions = append(actions, func() { call.finish(c, nil) })
 		}
+	// The peer considers the old connection lost.
 	case helloFlags&helloReplaces != 0:
 		p.setPrimary(c)
 		actions = append(actions, old.supersede)
@@ -348,8 +350,8 @@ func (r *registry) setDialPeer(call *dialCall, k peerKey) {
 	call.peer = k
 }
 
-// endDial unregisters a dial. If the dial failed while a spare connection from the peer was on hold, that connection is
-// promoted and returned.
+// endDial unregisters a dial. If the dial failed, it returns another connection to the peer, if there is one: the
+// spare, which is promoted if there is no usable primary, or else a healthy primary.
 func (r *registry) endDial(call *dialCall, failed bool) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -105,6 +105,8 @@ func (s *Stream) Read(p []byte) (int, error) {
 // Write encrypts and sends p. Each call produces at least one record, so one large Write is cheaper than many small
 // ones.
 func (s *Stream) Write(p []byte) (int, error) {
+	// Pending writes to another site that dialled this node count toward a limit. If that site leaves too much data
+	// unread, the stream is reset.
 	release, err := s.reserveUnread(len(p))
 	if err != nil {
 		return 0, err
