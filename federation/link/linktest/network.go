@@ -44,8 +44,8 @@ func (n *Network) Impair(loss float64, delay time.Duration) {
 	n.delay = delay
 }
 
-// Spread adds a random extra delay of up to d to each packet, which reorders packets.
-func (n *Network) Spread(d time.Duration) {
+// SetJitter adds a random extra delay of up to d to each packet, which reorders packets.
+func (n *Network) SetJitter(d time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.jitter = d
