@@ -221,6 +221,7 @@ func (s *Socket) SetReadDeadline(t time.Time) error {
 		s.timer.Stop()
 		s.timer = nil
 	}
+	// If the previous deadline has passed, its channel is closed and must be replaced.
 	passed := s.deadline
 	select {
 	case <-passed:
