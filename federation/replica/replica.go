@@ -71,7 +71,8 @@ func New(cfg Config) *Replica {
 	return &Replica{cfg: cfg, changed: make(chan struct{})}
 }
 
-// planRecovery decides from a failure whether the state must be reopened or fetched.
+// planRecovery decides from a failure how to recover. An unreadable state is reopened. The state is fetched from
+// another node if it differs from theirs, or if entries are missing between it and the log.
 func (r *Replica) planRecovery(err error) {
 	r.needsReopen = r.needsReopen || errors.Is(err, fsm.ErrUnreadable)
 	r.needsFetch = r.needsFetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
@@ -85,6 +86,7 @@ func (r *Replica) recoverState(ctx context.Context) error {
 		}
 		r.needsReopen = false
 	}
+	// Unreadable counts the state files that could not be read and were set aside.
 	if n := r.cfg.State.Stats().Unreadable; n > r.unreadableLogged {
 		r.unreadableLogged = n
 		r.cfg.Logger.Error(
@@ -247,8 +249,8 @@ func (r *Replica) ReadOnly() *ledger.ReadOnly {
 	return nil
 }
 
-// LowSpace returns the result of cluster.Cluster.LowSpace. ReadOnly does not report this condition, because commands
-// that free space are still accepted.
+// LowSpace reports whether this node is the leader and refuses proposals for lack of disk space, and since when.
+// ReadOnly does not report this condition, because commands that free space are still accepted.
 func (r *Replica) LowSpace() (since time.Time, low bool) {
 	if c := r.currentCluster(); c != nil {
 		return c.LowSpace()
