@@ -222,7 +222,7 @@ func (s *session) isTrusted(a *wire.Act) bool {
 	home := identity.Site(a.GetHome())
 	switch {
 	// A site can act only on cases whose data passes, or once passed, through it. Local acts are never accepted.
-	case !s.topology.Carried(origin, home), s.hasScope(a, Local):
+	case !s.topology.EverCarried(origin, home), s.hasScope(a, Local):
 		return false
 	case s.upward:
 		return s.belongsAt(a, s.Site)

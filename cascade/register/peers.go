@@ -109,7 +109,7 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 	// its parent.
 	isParent, newest := parent.GetSite() == string(peer.Site), topo.Station(peer.Site)
 	// Any site other than the parent must be allowed to relay this site's data, now or in the past.
-	if !isParent && !topo.Carried(peer.Site, here) {
+	if !isParent && !topo.EverCarried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}
 	if isParent && parent.Certified >= newest.Certified {

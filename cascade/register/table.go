@@ -364,7 +364,7 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	// version: the child must be allowed to relay each listed site's data, now or in the past. Otherwise the summary is
 	// accepted, and sites outside the child's subtree are filtered out when it is read.
 	for _, x := range s.Sites {
-		if s.Sites[0].Chart == topo.Number() && !topo.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
+		if s.Sites[0].Chart == topo.Number() && !topo.EverCarried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
 		}
 	}

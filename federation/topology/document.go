@@ -140,19 +140,19 @@ func (p Place) Carriers() []identity.Site { return nonEmpty(p.Parent, p.Next, p.
 func (p Place) allCarriers() []identity.Site { return append(p.Carriers(), p.Past...) }
 
 // Contains reports whether b is a or is under a's authority.
-func (d *Document) Contains(a, b identity.Site) bool { return d.reaches(a, b, Place.parent) }
+func (d *Document) Contains(a, b identity.Site) bool { return d.isAtOrAbove(a, b, Place.parent) }
 
 // Carries reports whether b's data may pass through a.
-func (d *Document) Carries(a, b identity.Site) bool { return d.reaches(a, b, Place.Carriers) }
+func (d *Document) Carries(a, b identity.Site) bool { return d.isAtOrAbove(a, b, Place.Carriers) }
 
-// Carried reports whether b's data may pass through a, or was once allowed to.
-func (d *Document) Carried(a, b identity.Site) bool {
-	return a.Contains(b) || d.reaches(a, b, Place.allCarriers)
+// EverCarried reports whether b's data may pass through a, or was once allowed to.
+func (d *Document) EverCarried(a, b identity.Site) bool {
+	return a.Contains(b) || d.isAtOrAbove(a, b, Place.allCarriers)
 }
 
-// reaches reports whether a is found by walking up from b. The walk follows site codes to the nearest site that has a
+// isAtOrAbove reports whether a is found by walking up from b. The walk follows site codes to the nearest site that has a
 // Place, and continues from the sites that upperSites returns for that Place.
-func (d *Document) reaches(a, b identity.Site, upperSites func(Place) []identity.Site) bool {
+func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []identity.Site) bool {
 	if d == nil {
 		return a.Contains(b)
 	}
@@ -203,8 +203,8 @@ func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	return list
 }
 
-// Wards lists the sites that a carries although their codes are not below a's.
-func (d *Document) Wards(site identity.Site) []identity.Site {
+// CarriedOutsideCode lists the sites that a carries although their codes are not below a's.
+func (d *Document) CarriedOutsideCode(site identity.Site) []identity.Site {
 	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return site.Contains(s) || !d.Carries(site, s) })
 }
 
@@ -212,7 +212,7 @@ func (d *Document) Wards(site identity.Site) []identity.Site {
 // is empty if the site codes alone apply.
 func (d *Document) Scope(site identity.Site) (text []byte) {
 	for _, s := range d.Sites() {
-		if p := d.Places[s]; d.Carried(site, s) || d.Carried(s, site) {
+		if p := d.Places[s]; d.EverCarried(site, s) || d.EverCarried(s, site) {
 			text = fmt.Appendln(text, s, p.Carriers(), p.Past)
 		}
 	}
@@ -230,22 +230,22 @@ const (
 	Direct Role = "direct"
 )
 
-// Way is a possible uplink target: an upper site and its role.
-type Way struct {
+// UplinkTarget is a possible uplink target: an upper site and its role.
+type UplinkTarget struct {
 	Site identity.Site
 	Role Role
 }
 
-// Ways lists the sites to which a site may connect its uplink, in order of preference. The list is empty if the site
+// UplinkTargets lists the sites to which a site may connect its uplink, in order of preference. The list is empty if the site
 // has no Place.
-func (d *Document) Ways(site identity.Site) (list []Way) {
+func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 	p := d.Place(site)
-	all := []Way{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
+	all := []UplinkTarget{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
 	if p.Direct {
-		all = append(all, Way{d.Top, Direct})
+		all = append(all, UplinkTarget{d.Top, Direct})
 	}
 	for _, w := range all {
-		if w.Site != "" && !slices.ContainsFunc(list, func(way Way) bool { return way.Site == w.Site }) {
+		if w.Site != "" && !slices.ContainsFunc(list, func(way UplinkTarget) bool { return way.Site == w.Site }) {
 			list = append(list, w)
 		}
 	}
@@ -255,7 +255,7 @@ func (d *Document) Ways(site identity.Site) (list []Way) {
 // RoleOf returns the role of upper for a site that connects its uplink to it, or "" if that is not allowed. For a site
 // without a Place, any site above its code may be the parent.
 func (d *Document) RoleOf(upper, site identity.Site) Role {
-	ways := d.Ways(site)
+	ways := d.UplinkTargets(site)
 	if len(ways) == 0 && upper.Above(site) && d.Contains(upper, site) {
 		return Parent
 	}

@@ -36,7 +36,7 @@ func TestWhoStandsBelowWhom(t *testing.T) {
 		{"440106", "440300", never},
 	} {
 		c := sample()
-		have := [3]bool{c.Carried(x.a, x.b), c.Carries(x.a, x.b), c.Contains(x.a, x.b)}
+		have := [3]bool{c.EverCarried(x.a, x.b), c.Carries(x.a, x.b), c.Contains(x.a, x.b)}
 		if want := [3]bool{x.want >= carried, x.want >= carries, x.want >= contains}; have != want {
 			t.Errorf("%s carried, carries, contains %s: %v, want %v", x.a, x.b, have, want)
 		}
@@ -57,8 +57,8 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		c, _ := Parse(body)
 		for _, site := range c.Sites() {
-			for _, way := range c.Ways(site) {
-				if c.Carried(site, way.Site) || !c.Contains(c.Top, site) {
+			for _, way := range c.UplinkTargets(site) {
+				if c.EverCarried(site, way.Site) || !c.Contains(c.Top, site) {
 					t.Errorf("by way of %s, %s is in a loop or out of the tree", way.Site, site)
 				}
 			}

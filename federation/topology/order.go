@@ -27,5 +27,5 @@ type Order struct {
 	Force bool `json:"force,omitempty" doc:"wait for nobody, though records may stay behind"`
 }
 
-// Settled reports whether no move is in progress.
-func (p Place) Settled() bool { return p.Next == "" && p.Former == "" }
+// NotMoving reports whether no move is in progress.
+func (p Place) NotMoving() bool { return p.Next == "" && p.Former == "" }

@@ -65,7 +65,7 @@ func (n *simNode) shows(site, what string, is func(api.TopologySite) bool) (s ap
 func (d *delta) below(city *simNode) {
 	d.t.Helper()
 	d.province.shows("440106", "settled below "+city.cfg.Site, func(s api.TopologySite) bool {
-		return s.IsReachable() && s.Parent == city.cfg.Site && s.Role == topology.Parent && s.Place.Settled()
+		return s.IsReachable() && s.Parent == city.cfg.Site && s.Role == topology.Parent && s.Place.NotMoving()
 	})
 }
 

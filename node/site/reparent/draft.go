@@ -146,7 +146,7 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
-		for _, route := range d.Ways(site) {
+		for _, route := range d.UplinkTargets(site) {
 			stations[route.Site] = d.station(route.Site)
 		}
 	}

@@ -208,7 +208,7 @@ func (d *draft) retire(p *topology.Place, o topology.Order) error {
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "no key of %s is known here: revoke it at %s", o.Site, p.Parent)
 	case o.Force:
-	case !p.Drained || !p.Settled():
+	case !p.Drained || !p.NotMoving():
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:
 		return wire.Refuse(wire.CodeConflict,

@@ -39,16 +39,16 @@ type ParentSelector struct {
 
 // ways returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is the
 // parent at which this site enrolled.
-func (p *ParentSelector) ways() []topology.Way {
-	if ways := p.Tree.Document().Ways(p.Site); len(ways) > 0 {
+func (p *ParentSelector) ways() []topology.UplinkTarget {
+	if ways := p.Tree.Document().UplinkTargets(p.Site); len(ways) > 0 {
 		return ways
 	}
-	return []topology.Way{{Site: p.EnrolledParent(), Role: topology.Parent}}
+	return []topology.UplinkTarget{{Site: p.EnrolledParent(), Role: topology.Parent}}
 }
 
 // Way returns the current target of the uplink: the one chosen last if the topology document still allows it, and
 // otherwise the parent.
-func (p *ParentSelector) Way() (way topology.Way) {
+func (p *ParentSelector) Way() (way topology.UplinkTarget) {
 	ways := p.ways()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -72,7 +72,7 @@ func (p *ParentSelector) MoveError() string {
 }
 
 // Watch blocks until the uplink should move from current to another target, or until ctx ends.
-func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
+func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarget) {
 	for began := time.Now(); ; {
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
@@ -98,8 +98,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
 
 // candidates returns the targets worth probing: all others if the current one is unreachable, and otherwise the more
 // preferred ones.
-func candidates(ways []topology.Way, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.Way) {
-	at := slices.IndexFunc(ways, func(w topology.Way) bool { return w.Site == current })
+func candidates(ways []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.UplinkTarget) {
+	at := slices.IndexFunc(ways, func(w topology.UplinkTarget) bool { return w.Site == current })
 	for i, w := range ways {
 		if i != at && unreachable || i < at && (stayedLongEnough || w.Role == topology.Next) {
 			list = append(list, w)
@@ -109,7 +109,7 @@ func candidates(ways []topology.Way, current identity.Site, unreachable, stayedL
 }
 
 // selectFirstAvailable chooses the first of the targets that would accept the uplink.
-func (p *ParentSelector) selectFirstAvailable(ctx context.Context, ways []topology.Way) {
+func (p *ParentSelector) selectFirstAvailable(ctx context.Context, ways []topology.UplinkTarget) {
 	site, moveError := p.Way().Site, ""
 	for _, w := range ways {
 		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)

@@ -16,7 +16,7 @@ import (
 func (t *Tree) Protected() []netip.Addr {
 	addrs := slices.Clone(t.Live.Load().Parent.Via)
 	addrs = append(addrs, addresses(t.Enrolment())...)
-	for _, way := range t.Lineage.Document().Ways(t.Site) {
+	for _, way := range t.Lineage.Document().UplinkTargets(t.Site) {
 		addrs = append(addrs, t.locateAncestor(way.Site).Addrs...)
 	}
 	return t.mesh.Protected(addrs)

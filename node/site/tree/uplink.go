@@ -191,7 +191,7 @@ func (t *Tree) holdUplink(ctx context.Context) {
 
 // uplinkLoops creates the loops that run on the leader: the link, one client for each interface, and the updater of the
 // parent's record. way is the site above to connect to. stop stops them all.
-func (t *Tree) uplinkLoops(way topology.Way, stop func()) ([]func(context.Context) error, error) {
+func (t *Tree) uplinkLoops(way topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	line, err := uplink.New(uplink.Config{
 		Transport: t.mesh.Link,

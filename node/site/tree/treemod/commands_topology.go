@@ -186,7 +186,7 @@ func topologyDrainCommand() command.Command {
 			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
 				func(tree api.TopologySite) string {
 					for s := range tree.All() {
-						if p := s.Place; p != nil && !p.Settled() && (p.Parent == o.Site || p.Former == o.Site) {
+						if p := s.Place; p != nil && !p.NotMoving() && (p.Parent == o.Site || p.Former == o.Site) {
 							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 						}
 					}

@@ -91,7 +91,7 @@ func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld &&
 		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
 	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
-		(s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
+		(s.Place == nil || s.Place.NotMoving() && s.Role == topology.Parent)
 }
 
 func formatOffset(d *time.Duration) string {

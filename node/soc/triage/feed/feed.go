@@ -247,7 +247,7 @@ func (f *Feed) Stored(
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
 		// Include the sites under this one whose codes lack its prefix.
-		for _, adopted := range f.Tree.Document().Wards(site) {
+		for _, adopted := range f.Tree.Document().CarriedOutsideCode(site) {
 			query += fmt.Sprintf(" OR %s:=%q*", event.Site, adopted.Prefix())
 		}
 		query += ") "
