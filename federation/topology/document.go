@@ -18,6 +18,9 @@ const (
 
 // Document is a topology document: it lists where the tree differs from the hierarchy of site codes. It must not be
 // modified once it is shared.
+//
+// A site's code is a prefix padded with zeros. By default, the sites whose prefixes extend it are below it, and a
+// shorter prefix means a higher tier. A site "carries" another if it forwards that site's data upward.
 type Document struct {
 	Version  uint64                    `json:"version"`
 	Top      identity.Site             `json:"top"`
@@ -85,6 +88,7 @@ func (d *Document) check(site identity.Site) error {
 			return err
 		case !d.Top.Contains(s):
 			return fmt.Errorf("%s is not of the tree of %s", s, d.Top)
+		// Index 0 is the site itself.
 		case i > 0 && !Outranks(s, site):
 			return fmt.Errorf("%s is not of a higher tier", s)
 		}
@@ -139,7 +143,7 @@ func (p Place) Carriers() []identity.Site { return nonEmpty(p.Parent, p.Next, p.
 
 func (p Place) allCarriers() []identity.Site { return append(p.Carriers(), p.Past...) }
 
-// Contains reports whether b is a or is under a's authority.
+// Contains reports whether b equals a or is under a's authority.
 func (d *Document) Contains(a, b identity.Site) bool { return d.isAtOrAbove(a, b, Place.parent) }
 
 // Carries reports whether b's data may pass through a.
@@ -150,8 +154,8 @@ func (d *Document) EverCarried(a, b identity.Site) bool {
 	return a.Contains(b) || d.isAtOrAbove(a, b, Place.allCarriers)
 }
 
-// isAtOrAbove reports whether a is found by walking up from b. The walk follows site codes to the nearest site that has a
-// Place, and continues from the sites that upperSites returns for that Place.
+// isAtOrAbove reports whether a is found by walking up from b. The walk follows site codes to the nearest site that has
+// a Place, and continues from the sites that upperSites returns for that Place.
 func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []identity.Site) bool {
 	if d == nil {
 		return a.Contains(b)
@@ -174,6 +178,7 @@ func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []iden
 
 // nearestPlaced returns the site itself or its lowest ancestor by code that has a Place, or "" if there is none.
 func (d *Document) nearestPlaced(site identity.Site) identity.Site {
+	// Each step up the hierarchy removes two digits from the prefix.
 	for p := site.Prefix(); len(p) >= 2; p = p[:len(p)-2] {
 		if _, ok := d.Places[codeOf(p)]; ok {
 			return codeOf(p)
@@ -188,8 +193,8 @@ func codeOf(prefix string) identity.Site {
 	return identity.Site(prefix + shortest[min(len(prefix), len(shortest)):])
 }
 
-// Ancestors returns, sorted, the site and every code below 000000 that carries it or once did, according to the site
-// codes or the document.
+// Ancestors returns, sorted, the site and every code that carries it or once did, according to the site codes or the
+// document. The root code 000000 is left out.
 func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	for queue := []identity.Site{site}; len(queue) > 0; queue = queue[1:] {
 		for p := queue[0].Prefix(); len(p) >= 2; p = p[:len(p)-2] {
@@ -203,7 +208,8 @@ func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	return list
 }
 
-// CarriedOutsideCode lists the sites that a carries although their codes are not below a's.
+// CarriedOutsideCode lists the sites with a Place that the given site carries although their codes are not below its
+// own.
 func (d *Document) CarriedOutsideCode(site identity.Site) []identity.Site {
 	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return site.Contains(s) || !d.Carries(site, s) })
 }
@@ -236,8 +242,8 @@ type UplinkTarget struct {
 	Role Role
 }
 
-// UplinkTargets lists the sites to which a site may connect its uplink, in order of preference. The list is empty if the site
-// has no Place.
+// UplinkTargets lists the sites to which a site may connect its uplink, in order of preference. The list is empty if
+// the site has no Place.
 func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 	p := d.Place(site)
 	all := []UplinkTarget{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
