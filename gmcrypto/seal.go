@@ -205,6 +205,7 @@ func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 		st := s.current.Load()
 		n := st.messages.Add(1)
 		b := st.bytes.Add(uint64(size))
+		// A sub-key's first message is always allowed, even if it alone exceeds the byte limit.
 		if n <= s.limit.messages && (b <= s.limit.bytes || n == 1) {
 			return st, n
 		}
