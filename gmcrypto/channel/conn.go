@@ -108,6 +108,7 @@ func (c *Conn) readRecord(p []byte) (int, error) {
 	kind := c.header[0]
 	size := int(binary.BigEndian.Uint32(c.header[:]) & 0xffffff)
 	switch {
+	// These two cases are the valid records: data with some content, and an empty end of stream.
 	case kind == kindData && size > tagSize && size <= RecordBytesMax+tagSize:
 	case kind == kindEnd && size == tagSize:
 	default:

@@ -157,6 +157,8 @@ func withCause(ctx context.Context, err error) error {
 	return fmt.Errorf("%w (%w)", err, cause)
 }
 
+// runClient sends the hello (m1), reads the reply (m2) and sends the confirmation (m3). confirmA and confirmB are the
+// key confirmations of the client and the server.
 func (h *handshake) runClient() error {
 	localPoint := h.exchange.point()
 	m1, err := newHello(localPoint, h.cfg.Chain)
@@ -182,6 +184,7 @@ func (h *handshake) runClient() error {
 	}
 	h.transcript.add(m2.signed())
 	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
+	// The third argument is the peer.
 	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
@@ -197,6 +200,7 @@ func (h *handshake) runClient() error {
 	return nil
 }
 
+// runServer reads the hello (m1), sends the reply (m2) and reads the confirmation (m3).
 func (h *handshake) runServer() error {
 	b, err := readMessage(h.conn, typeHello)
 	if err != nil {
@@ -214,7 +218,7 @@ func (h *handshake) runServer() error {
 
 	localPoint := h.exchange.point()
 	chain := h.cfg.Chain
-	// Config.Verify may have chosen another chain to present to this peer.
+	// Config.Verify may have set Show to another chain to present to this peer.
 	if len(h.peer.Show) > 0 {
 		chain = h.peer.Show
 	}

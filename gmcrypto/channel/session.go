@@ -86,6 +86,7 @@ func (s *Session) Stream(c net.Conn, id uint64, initiator bool) *Conn {
 		return newFailedConn(c, ErrDestroyed)
 	case initiator != s.client:
 		return newFailedConn(c, ErrRole)
+	// The two lowest bits select the id's class, and the rest is its number within that class.
 	case !s.used[id&3].claim(id >> 2):
 		return newFailedConn(c, ErrStreamReused)
 	}
