@@ -116,6 +116,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	}
 	path, root, err := t.pathToAnchor(chain)
 	if err != nil {
+		// The chain may still be valid under a former trust; see SetFormer.
 		if peer, ok := t.verifyFormer(chain, now); ok {
 			return peer, nil
 		}
