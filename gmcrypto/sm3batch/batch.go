@@ -9,6 +9,7 @@ import (
 )
 
 const (
+	// lanes is the number of messages that the SIMD code hashes in parallel.
 	lanes      = 8
 	blockBytes = 64
 	// messagesMin is the smallest batch worth vectorizing: a vector step costs as much as two or three scalar ones,
