@@ -106,6 +106,7 @@ func (c *Certificate) Encrypts() bool {
 	return c.allowsUsage(x509.KeyUsageKeyEncipherment | x509.KeyUsageDataEncipherment | x509.KeyUsageKeyAgreement)
 }
 
+// allowsUsage reports whether the certificate permits one of the usages. A certificate without a key usage permits all.
 func (c *Certificate) allowsUsage(oneOf x509.KeyUsage) bool {
 	return c.x.KeyUsage == 0 || c.x.KeyUsage&oneOf != 0
 }
