@@ -122,6 +122,7 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 		return nil, fmt.Errorf("package-lock.json: %w", err)
 	}
 	deps := map[string]dependency{}
+	// Walk the dependencies breadth first. The path "" is the console itself.
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		for name := range lock.Packages[queue[0]].Dependencies {
 			at := path.Join(queue[0], "node_modules", name)
