@@ -108,6 +108,7 @@ func limitsPage(l language) string {
 			if len(limit.Files) > 0 {
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
+			// The default is a share of the data volume, or scales with memory, or is a fixed value.
 			if limit.VolumeDivisor > 0 {
 				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
@@ -121,6 +122,7 @@ func limitsPage(l language) string {
 		}
 	}
 	settable := limits.Settable()
+	// The last two arguments select the key column and the metric column.
 	table(text.settable, settable[:], true, false)
 	table(text.keyed, keyed, true, true)
 	table(text.fixed, fixed, false, true)
