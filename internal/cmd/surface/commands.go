@@ -13,8 +13,9 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandFacts lists the commands with their flags, and the JSON fields that each can print. It finds the fields by
-// static analysis of every value that the command's code can pass to encoding/json.
+// commandFacts lists the commands with their flags, and the JSON fields that each can print. A fact is one line of the
+// public surface that other programs may rely on. The fields are found by static analysis of every value that the
+// command's code can pass to encoding/json.
 func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
 	commands, printed = facts{}, facts{}
 	inAPI := map[string]bool{}
