@@ -140,6 +140,8 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		t := testID{pkg, name}
 		allowance := allowed.find(t)
+		// runBy says how an allowed skip is run instead. Only a test that skips under the race detector can be run
+		// here.
 		if allowance != nil && allowance.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue
