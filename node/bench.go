@@ -49,10 +49,10 @@ type LedgerResults struct {
 	Restart         float64 `json:"restart_to_serving"`
 	ResidentBytes   int64   `json:"resident_bytes"`      // when idle
 	ResidentPeak    int64   `json:"resident_most_bytes"` // the peak under load
-	// QuietP99 and SealingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
+	// IdleP99 and ArchivingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
 	// records are being archived.
-	QuietP99   float64 `json:"commit_p99_quiet_ms"`
-	SealingP99 float64 `json:"commit_p99_sealing_ms"`
+	IdleP99      float64 `json:"commit_p99_quiet_ms"`
+	ArchivingP99 float64 `json:"commit_p99_sealing_ms"`
 	// NewNodeVotes and NewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
 	// every segment.
 	NewNodeVotes          float64 `json:"new_node_votes"`
@@ -208,11 +208,11 @@ func (be *bench) makeTemplates() (err error) {
 
 // producer generates batches as a busy node does.
 type producer struct {
-	bench   *bench
-	random  *rand.Rand
-	process journal.Process
-	ids     *journal.IDs
-	number  map[wire.Class]uint64
+	bench           *bench
+	random          *rand.Rand
+	process         journal.Process
+	ids             *journal.IDs
+	lastBatchNumber map[wire.Class]uint64
 }
 
 func (be *bench) newProducer(seed uint64) *producer {
@@ -265,12 +265,12 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.number[class]++
+	p.lastBatchNumber[class]++
 	f := journal.Formed{
 		Origin:  n.Site,
 		Class:   class,
 		Process: p.process,
-		Number:  p.number[class],
+		Number:  p.lastBatchNumber[class],
 		Outline: b.Outline,
 		Sealed:  b.Seal(n.Cred.Sealer, class),
 	}
@@ -381,26 +381,26 @@ func (be *bench) measureCommits() error {
 		slices.Sort(latenciesMs)
 		return latenciesMs[len(latenciesMs)*99/100], nil
 	}
-	var quiet, archiving []float64
+	var idle, archiving []float64
 	for round := range 3 { // alternate, so that other load on the machine affects both
-		q, err := probe(func(i int) bool { return i < 400 })
+		idleP99, err := probe(func(i int) bool { return i < 400 })
 		if err != nil {
 			return err
 		}
 		if err := be.commitRecords(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
-		s, err := probe(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
+		archivingP99, err := probe(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}
-		quiet = append(quiet, q)
-		archiving = append(archiving, s)
+		idle = append(idle, idleP99)
+		archiving = append(archiving, archivingP99)
 	}
-	slices.Sort(quiet)
+	slices.Sort(idle)
 	slices.Sort(archiving)
-	be.out.QuietP99 = quiet[len(quiet)/2]
-	be.out.SealingP99 = archiving[len(archiving)/2]
+	be.out.IdleP99 = idle[len(idle)/2]
+	be.out.ArchivingP99 = archiving[len(archiving)/2]
 	return nil
 }
 

@@ -38,7 +38,7 @@ const restoringFile = "restoring"
 type RecoveryResult struct {
 	Site     identity.Site `json:"site"`
 	Node     string        `json:"node"`
-	Through  time.Time     `json:"through"` // time of the backup, or of the last entry that this node applied
+	DataAsOf time.Time     `json:"through"` // time of the backup, or of the last entry that this node applied
 	Index    uint64        `json:"index"`
 	Revoked  []string      `json:"revoked"`           // nodes of the old site
 	Segments int           `json:"segments"`          // restored
@@ -96,7 +96,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := f.Restore(snapshot); err != nil {
 		return nil, err
 	}
-	out := &RecoveryResult{Site: source.Keys.Site, Node: cfg.Node, Through: source.At, Result: &nodefiles.Result{}}
+	out := &RecoveryResult{Site: source.Keys.Site, Node: cfg.Node, DataAsOf: source.At, Result: &nodefiles.Result{}}
 	if err := checkNodeNameUnused(f, out.Site, cfg.Node); err != nil {
 		return nil, err
 	}
@@ -263,7 +263,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
 	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
-		out.Through = info.ModTime() // time of the last commit that it has seen
+		out.DataAsOf = info.ModTime() // time of the last commit that it has seen
 	}
 	if !accept {
 		out.Index, _ = f.Applied()
@@ -273,7 +273,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
 	record := restores.Record{
 		At:      time.Now(),
-		Through: out.Through.Add(-time.Hour),
+		Through: out.DataAsOf.Add(-time.Hour),
 		Keys:    [][]byte{cred.SiteKey().Public().Bytes()},
 		Node:    cfg.Node,
 	}

@@ -125,7 +125,7 @@ func (n *Node) openClockGuard() error {
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
 	n.countPanics()
-	n.Health.Add("parts", n.checkParts)
+	n.Health.Add("parts", n.checkServicePanics)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.Add("disk", n.checkDisk)
 	n.Lifecycle.Add(lifecycle.Service{
@@ -156,14 +156,14 @@ func (n *Node) openMonitor() error {
 	if n.Config.Metrics.Listen == "" {
 		return nil
 	}
-	page, err := telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
+	metricsPage, err := telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{
 			Name:   "metrics page",
 			Order:  490,
 			Budget: 2 * time.Second,
-			Run:    page.Run,
-			Close:  page.Close,
+			Run:    metricsPage.Run,
+			Close:  metricsPage.Close,
 			Why:    "nobody should read half a node",
 		})
 	}
@@ -227,11 +227,11 @@ func (n *Node) openAPI() error {
 
 // explainError rewrites errors that an operator can fix into one line that says what to do.
 func explainError(cfg *config.Config, err error) error {
-	var addr *net.OpError
+	var opErr *net.OpError
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &addr) && addr.Op == "listen" && addr.Net == "tcp":
+	case errors.As(err, &opErr) && opErr.Op == "listen" && opErr.Net == "tcp":
 		// The error is from the console or the metrics page, and already names the address.
 		return err
 	case errors.Is(err, syscall.EADDRINUSE):
@@ -242,7 +242,7 @@ func explainError(cfg *config.Config, err error) error {
 		return fmt.Errorf("the disk of %s is full: free up space and start again, nothing accepted is lost (%w)",
 			cfg.Data,
 			errors.Join(durable.CheckFreeSpace(cfg.Data, diskWarnBytes), err))
-	case errors.As(err, &addr) && errors.Is(err, syscall.EACCES):
+	case errors.As(err, &opErr) && errors.Is(err, syscall.EACCES):
 		return fmt.Errorf("no right to listen on %s (%w)", cfg.Listen, err)
 	}
 	return err

@@ -118,8 +118,8 @@ func (n *Node) restarts() (list []api.Restart) {
 	return list
 }
 
-// checkParts reports a degraded state if any service has panicked.
-func (n *Node) checkParts(context.Context) (telemetry.State, string) {
+// checkServicePanics reports a degraded state if any service has panicked.
+func (n *Node) checkServicePanics(context.Context) (telemetry.State, string) {
 	var panics []string
 	for _, p := range n.restarts() {
 		panics = append(panics, fmt.Sprintf("%s %d times (%s)", p.Service, p.Times, p.Reason))

@@ -86,7 +86,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	for _, d := range r.Damaged {
 		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)
 	}
-	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.Through, time.DateTime),
+	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.DataAsOf, time.DateTime),
 		r.Segments)
 	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
 	if err := printRestoreResult(e, r, cfg.Data); err != nil {
@@ -147,7 +147,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 			return err
 		}
 		if err := f.Confirm("Site %s will continue with node %s alone, and all other nodes will be revoked for good.\nWhat they committed after %s is lost.",
-			r.Site, r.Node, beijing.Format(r.Through, time.DateTime)); err != nil {
+			r.Site, r.Node, beijing.Format(r.DataAsOf, time.DateTime)); err != nil {
 			return err
 		}
 	}
@@ -157,7 +157,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	}
 	if !*f.JSON {
 		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n",
-			r.Site, r.Node, r.Index, beijing.Format(r.Through, time.DateTime))
+			r.Site, r.Node, r.Index, beijing.Format(r.DataAsOf, time.DateTime))
 	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
 		return err
 	}
