@@ -34,6 +34,7 @@ func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 		name+" at "+n.Config.Node)
 }
 
+// ownCertificates returns the console certificates and keys that the operator has configured.
 func ownCertificates(console config.Console) ca.Own {
 	return ca.Own{
 		Certificate:           console.Certificate,
@@ -117,7 +118,8 @@ func (n *Node) openAccounts(*module.Host) error {
 			Budget:  time.Second,
 			Run:     n.Users.Run,
 			Restart: true,
-			Why:     "it proposes",
+			// The service proposes ledger commands, so it needs the ledger to be running.
+			Why: "it proposes",
 		},
 	)
 	return nil

@@ -230,6 +230,7 @@ func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	}
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
+	// The alert gets a new ID, is detected now, occurred within the last second, and has no First or Last time.
 	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now,
 		now-int64(p.random.IntN(1e9)), 0, 0
 	parties.FlowId, parties.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
@@ -250,7 +251,7 @@ func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	return r, nil
 }
 
-// batch forms one batch of one class.
+// batch returns one encrypted and encoded batch with size records of a class.
 func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 	list := make([]journal.Record, 0, size)
 	for len(list) < size {
@@ -309,6 +310,7 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 					group = append(group, b)
 					left = left - size
 				}
+				// AppendOwn may take only the first batches, and returns one answer for each that it took.
 				for len(group) > 0 {
 					answers, err := be.n.mesh.AppendOwn(be.ctx, group)
 					if err != nil {
@@ -359,6 +361,7 @@ func (be *bench) waitForSegments() error {
 // measureCommits measures the commit latency of single alerts in sequence, both on an idle node and while a run is
 // being archived.
 func (be *bench) measureCommits() error {
+	// The large seeds here and below differ from those that fillLedger has used.
 	p := be.newProducer(1 << 40)
 	probe := func(more func(i int) bool) (p99 float64, err error) {
 		var latenciesMs []float64
@@ -417,6 +420,7 @@ func (be *bench) measureState() error {
 		return err
 	}
 	for _, r := range runs {
+		// A run (a range of journal entries) is Sealed once it has been written to a segment file.
 		if r.Sealed {
 			be.out.Segments++
 			be.out.SegmentRecords += r.Records

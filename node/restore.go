@@ -44,8 +44,8 @@ type RecoveryResult struct {
 	Segments int           `json:"segments"`          // restored
 	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
-	// The remaining fields are set only by Restore.
-	// the parent site, which sends back the data that it has received since the backup
+	// The remaining fields are set only by Restore. Parent is the parent site, which sends back the data that it has
+	// received since the backup.
 	Parent string `json:"parent,omitempty"`
 	*nodefiles.Result
 }
@@ -175,6 +175,7 @@ func restoreTables(site identity.Site) []fsm.Spec {
 	for _, s := range specs {
 		for i, t := range s.Tables {
 			if t.Name == schema.TableUsers {
+				// This variant of the users table is used only during a restore.
 				s.Tables[i].Table = user.RestoreTable{}
 			}
 		}
@@ -267,6 +268,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	}
 	if !accept {
 		out.Index, _ = f.Applied()
+		// The commands are discarded. The call only fills in out.Revoked.
 		_, err := out.recoveryCommands(&cfg, f, "")
 		return out, errors.Join(err, f.Close())
 	}
@@ -301,6 +303,7 @@ func reinitializeSite(
 	if advertise == "" {
 		advertise = cfg.Listen // the node announces its real address when it starts
 	}
+	// Refound replaces the Raft group with one that has only this node, and applies the commands.
 	if err := cluster.Refound(cluster.Config{
 		Node:      cfg.Node,
 		Dir:       filepath.Join(cfg.Data, format.RaftDir),

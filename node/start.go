@@ -201,6 +201,7 @@ func (n *Node) Handler(log *slog.Logger) http.Handler {
 }
 
 func (n *Node) openAPI() error {
+	// A node that was given its own network socket has no local API.
 	if n.opt.Socket != nil {
 		return nil
 	}

@@ -137,6 +137,7 @@ const (
 	diskFailBytes = 256 << 20 // below this the ledger accepts no writes, unless limits.free_disk overrides it
 )
 
+// checkDisk checks the free disk space. Its message says how many MiB must be freed for the check to pass.
 func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	free, err := durable.FreeSpace(n.Config.Data)
 	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)

@@ -38,6 +38,7 @@ func (r *RecoveryResult) recoveryCommands(
 		list = append(list, c)
 	}
 	err = f.View(func(tx *bbolt.Tx) error {
+		// The register is the table of the site's enrolled nodes and child sites.
 		nodes, err := register.Members(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode)
 		if err != nil {
 			return err
@@ -110,6 +111,7 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 			}
 			all = append(all, page.Entries...)
 			from = page.Next
+			// Away is set if the next entries are archived.
 			if page.End || page.Away != nil {
 				return nil
 			}
@@ -123,6 +125,7 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 func (n *Node) ClosedRuns() (count int) {
 	runs, _ := n.mesh.Runs() // the next commit will report an unreadable state
 	for _, r := range runs {
+		// A run is Dropped from the state once it has been archived.
 		if r.Closed && !r.Dropped {
 			count++
 		}
@@ -162,7 +165,8 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 				site.Children = append(site.Children, m.Site)
 			}
 		}
-		// A parent named by the topology document takes precedence over the registered one.
+		// A parent named by the topology document takes precedence over the registered one. Place returns a site's
+		// position in the document, and Station its addresses.
 		if moved := topologyDoc.Place(identity.Site(cfg.Site)).Parent; moved != "" {
 			site.Parent = &enrol.ParentSite{Site: moved, Addrs: topologyDoc.Station(moved).Addrs}
 		} else if parent != nil {
