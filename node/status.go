@@ -68,7 +68,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	// Folded counts the alerts that were merged into another alert's record.
-	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
+	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	// A missing quorum is normal for a moment at every start and change of leader.
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
@@ -80,13 +80,13 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Restarts = s.restarts()
 	out.Limits = s.limitsStatus()
 	out.Damage = s.damage.Losses()
-	out.Keys = s.tree.Keys.LastError()
-	out.Halted = s.mesh.Halted()
+	out.KeyProblem = s.tree.Keys.LastError()
+	out.HaltedStreams = s.mesh.Halted()
 	// Report a revocation of this node only if it comes from its own site or the parent.
 	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
-	out.Clock = s.Clock.Status().Problem()
+	out.ClockProblem = s.Clock.Status().Problem()
 	return out, nil
 }
 

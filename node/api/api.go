@@ -25,26 +25,26 @@ type Status struct {
 
 	ConsoleNote string `json:"console_note,omitempty"` // why the console's address serves the API but no pages
 	// streams that accept no more records until an operator resumes them
-	Halted   []string  `json:"halted,omitempty"`
-	Restarts []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
-	ReadOnly string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
+	HaltedStreams []string  `json:"halted,omitempty"`
+	Restarts      []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
+	ReadOnly      string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
 	// why the site's keys are not yet in their intended state
-	Keys        string          `json:"keys,omitempty"`
-	Revoked     string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when
-	Clock       string          `json:"clock,omitempty"`   // why deletion by age is paused
-	Cluster     ClusterStatus   `json:"cluster"`
-	Parent      *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
-	Capture     []CaptureStatus `json:"capture"`
-	Inputs      []InputStatus   `json:"inputs"` // log inputs
-	Detection   Detection       `json:"detection"`
-	Pipeline    PipelineStatus  `json:"pipeline"`
-	Certificate Certificate     `json:"certificate"`
-	Roots       []Root          `json:"roots"` // currently trusted, newest first
-	Load        LoadStatus      `json:"load"`
-	Evidence    *EvidenceStatus `json:"evidence,omitempty"` // nil when no packets are kept
-	History     HistoryStatus   `json:"history"`
-	Events      EventsStatus    `json:"events"`
-	Share       []ShareStatus   `json:"share"`
+	KeyProblem   string          `json:"keys,omitempty"`
+	Revoked      string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when
+	ClockProblem string          `json:"clock,omitempty"`   // why deletion by age is paused
+	Cluster      ClusterStatus   `json:"cluster"`
+	Parent       *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
+	Capture      []CaptureStatus `json:"capture"`
+	Inputs       []InputStatus   `json:"inputs"` // log inputs
+	Detection    Detection       `json:"detection"`
+	Pipeline     PipelineStatus  `json:"pipeline"`
+	Certificate  Certificate     `json:"certificate"`
+	Roots        []Root          `json:"roots"` // currently trusted, newest first
+	Load         LoadStatus      `json:"load"`
+	Evidence     *EvidenceStatus `json:"evidence,omitempty"` // nil when no packets are kept
+	History      HistoryStatus   `json:"history"`
+	Events       EventsStatus    `json:"events"`
+	Share        []ShareStatus   `json:"share"`
 	// damaged files in the data directory, including those refilled within the last week
 	Damage []FileLoss    `json:"damage,omitempty"`
 	Limits []LimitStatus `json:"limits,omitempty"`
@@ -65,18 +65,18 @@ type ShareStatus struct {
 
 // LoadStatus reports the process's resource usage, and the traffic that was not inspected because of load.
 type LoadStatus struct {
-	Level            int     `json:"level"`                  // load shedding level; 0: everything is inspected
-	CPU              float64 `json:"cpu"`                    // percent of the processors, over the last second
-	CPULimit         float64 `json:"cpu_limit,omitempty"`    // 0: none
-	Memory           float64 `json:"memory"`                 // percent of the machine's memory, or of the cgroup's
-	MemoryLimit      float64 `json:"memory_limit,omitempty"` // 0: none
-	Upward           uint64  `json:"upward_bytes"`           // bytes of records sent to the parent
-	Waited           float64 `json:"upward_waited_seconds"`  // time that those records waited to be sent
-	CutBytes         uint64  `json:"shed_payload_bytes"`     // not inspected: beyond the inspection depth
-	Flows            uint64  `json:"shed_flows"`             // flows dropped from inspection
-	FlowBytes        uint64  `json:"shed_flow_bytes"`        // bytes of those flows
-	TrafficMemory    int64   `json:"traffic_memory_bytes"`   // memory held for the traffic under inspection
-	TrafficMemoryMax int64   `json:"traffic_memory_bytes_max"`
+	Level             int     `json:"level"`                  // load shedding level; 0: everything is inspected
+	CPU               float64 `json:"cpu"`                    // percent of the processors, over the last second
+	CPULimit          float64 `json:"cpu_limit,omitempty"`    // 0: none
+	Memory            float64 `json:"memory"`                 // percent of the machine's memory, or of the cgroup's
+	MemoryLimit       float64 `json:"memory_limit,omitempty"` // 0: none
+	UploadedBytes     uint64  `json:"upward_bytes"`           // bytes of records sent to the parent
+	UploadWaitSeconds float64 `json:"upward_waited_seconds"`  // time that those records waited to be sent
+	ShedPayloadBytes  uint64  `json:"shed_payload_bytes"`     // not inspected: beyond the inspection depth
+	ShedFlows         uint64  `json:"shed_flows"`             // flows dropped from inspection
+	ShedFlowBytes     uint64  `json:"shed_flow_bytes"`        // bytes of those flows
+	TrafficMemory     int64   `json:"traffic_memory_bytes"`   // memory held for the traffic under inspection
+	TrafficMemoryMax  int64   `json:"traffic_memory_bytes_max"`
 	// times a flow had to release memory because the limit was reached
 	Evictions    uint64 `json:"traffic_memory_given_way"`
 	EvictedBytes uint64 `json:"traffic_memory_given_bytes"` // bytes released that way
@@ -112,7 +112,7 @@ type ParentStatus struct {
 	Addrs     []string  `json:"addrs"`          // addresses it may be reached at
 	Error     string    `json:"error,omitempty"`
 	// record classes that the parent is not accepting, each with the reason
-	Waits []string `json:"waits,omitempty"`
+	BlockedClasses []string `json:"waits,omitempty"`
 
 	// when the site lost its link, the same on every node; zero while connected
 	DisconnectedSince time.Time `json:"cut_since,omitzero"`
@@ -159,11 +159,11 @@ type AppliedDocument struct {
 
 // PipelineStatus counts the alerts at each stage between detection and the ledger, since this node started.
 type PipelineStatus struct {
-	Alerts  uint64 `json:"alerts"`  // raised by detectors, before aggregation
-	Folded  uint64 `json:"folded"`  // repeats that were aggregated into a count
-	Records uint64 `json:"records"` // resulting alert records: first occurrences and aggregates
-	Queued  int    `json:"queued"`  // waiting for the ledger now
-	Spooled uint64 `json:"spooled"` // waiting on disk now, because there is no quorum
+	Alerts     uint64 `json:"alerts"`  // raised by detectors, before aggregation
+	Aggregated uint64 `json:"folded"`  // repeats that were aggregated into a count
+	Records    uint64 `json:"records"` // resulting alert records: first occurrences and aggregates
+	Queued     int    `json:"queued"`  // waiting for the ledger now
+	Spooled    uint64 `json:"spooled"` // waiting on disk now, because there is no quorum
 	// Alerts that are queued only in memory, because the disk accepts no writes. They are lost if the node stops.
 	MemoryOnly uint64 `json:"exposed"`
 	Committed  uint64 `json:"committed"` // accepted by the ledger
@@ -381,7 +381,7 @@ type AlertPage struct {
 	Alerts []Alert `json:"alerts"`
 	Next   string  `json:"next,omitempty"`
 	// records skipped because their files are damaged; they are repaired if another node has a copy
-	Unread uint64 `json:"unread,omitempty"`
+	Unreadable uint64 `json:"unread,omitempty"`
 }
 
 // AlertID is the short form of an alert, used for counting. It identifies the record at every site. Seq is the record's
@@ -396,9 +396,9 @@ type AlertID struct {
 
 // AlertIDPage is like AlertPage, but holds only alert IDs.
 type AlertIDPage struct {
-	IDs    []AlertID `json:"ids"`
-	Next   string    `json:"next,omitempty"`
-	Unread uint64    `json:"unread,omitempty"` // as in AlertPage
+	IDs        []AlertID `json:"ids"`
+	Next       string    `json:"next,omitempty"`
+	Unreadable uint64    `json:"unread,omitempty"` // as in AlertPage
 }
 
 // TailRequest starts a tail. If After is "", the tail starts with the next commit. If it is "start", the tail starts
@@ -438,7 +438,7 @@ type Replay struct {
 	Raised    uint64    `json:"raised"`    // alerts before aggregation
 	Alerts    uint64    `json:"alerts"`    // alert records handed to the ledger
 	Committed uint64    `json:"committed"` // alert records the ledger has accepted
-	CutOff    bool      `json:"cut_off"`   // the file ends inside a packet; everything before was read
+	Truncated bool      `json:"cut_off"`   // the file ends inside a packet; everything before was read
 
 	First time.Time   `json:"first_packet,omitzero" doc:"time of the first packet, once the replay has ended"`
 	Last  time.Time   `json:"last_packet,omitzero"`

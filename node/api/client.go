@@ -95,22 +95,22 @@ func (c *Client) Sites(ctx context.Context) ([]Site, error) {
 
 // ApproveSite approves a child site's enrolment request.
 func (c *Client) ApproveSite(ctx context.Context, site string) (Site, error) {
-	return Post[Site](ctx, c, Fill(RouteSiteApprove, site), Decision{})
+	return Post[Site](ctx, c, FillRoute(RouteSiteApprove, site), Decision{})
 }
 
 // RejectSite rejects a child site's enrolment request.
 func (c *Client) RejectSite(ctx context.Context, site, reason string) (Site, error) {
-	return Post[Site](ctx, c, Fill(RouteSiteReject, site), Decision{Reason: reason})
+	return Post[Site](ctx, c, FillRoute(RouteSiteReject, site), Decision{Reason: reason})
 }
 
 // RevokeSite ends the membership of an approved site: its sessions are closed and no new ones are accepted.
 func (c *Client) RevokeSite(ctx context.Context, site, reason string) (Site, error) {
-	return Post[Site](ctx, c, Fill(RouteSiteRevoke, site), Decision{Reason: reason})
+	return Post[Site](ctx, c, FillRoute(RouteSiteRevoke, site), Decision{Reason: reason})
 }
 
 // RemoveNode permanently removes a node from this site's cluster, for example one whose machine is lost.
 func (c *Client) RemoveNode(ctx context.Context, node, reason string) (NodeRemoval, error) {
-	return Call[NodeRemoval](ctx, c, http.MethodDelete, Fill(RouteNode, node), Values("reason", reason), nil)
+	return Call[NodeRemoval](ctx, c, http.MethodDelete, FillRoute(RouteNode, node), Values("reason", reason), nil)
 }
 
 // RenewRoot generates a new root of trust for the tree. Only the top site can do so.
@@ -131,12 +131,12 @@ func (c *Client) Policies(ctx context.Context) ([]Policy, error) {
 // Policy returns one policy with its body. An empty issuer selects the only policy of that kind and name, and is an
 // error if several issuers have one.
 func (c *Client) Policy(ctx context.Context, issuer, kind, name string) (Policy, error) {
-	return Get[Policy](ctx, c, Fill(RoutePolicy, kind, name), Values("issuer", issuer))
+	return Get[Policy](ctx, c, FillRoute(RoutePolicy, kind, name), Values("issuer", issuer))
 }
 
 // PolicyStatus returns the state of a policy on every node of the subtree.
 func (c *Client) PolicyStatus(ctx context.Context, issuer, kind, name string) (PolicyStatus, error) {
-	return Get[PolicyStatus](ctx, c, Fill(RoutePolicyStatus, kind, name), Values("issuer", issuer))
+	return Get[PolicyStatus](ctx, c, FillRoute(RoutePolicyStatus, kind, name), Values("issuer", issuer))
 }
 
 // Alerts returns one page of alerts.
@@ -229,12 +229,12 @@ func (c *Client) Replay(ctx context.Context, id string, wait bool) (Replay, erro
 	if wait {
 		v.Set("wait", "true")
 	}
-	return Get[Replay](ctx, c, Fill(RouteReplay, id), v)
+	return Get[Replay](ctx, c, FillRoute(RouteReplay, id), v)
 }
 
 // CancelReplay stops a replay job. The alerts that it has already raised are kept.
 func (c *Client) CancelReplay(ctx context.Context, id string) (Replay, error) {
-	return Call[Replay](ctx, c, http.MethodDelete, Fill(RouteReplay, id), nil, nil)
+	return Call[Replay](ctx, c, http.MethodDelete, FillRoute(RouteReplay, id), nil, nil)
 }
 
 // Enforcement returns the state of block list enforcement on this node.
@@ -279,23 +279,23 @@ func (c *Client) AddUser(ctx context.Context, u NewUser) (FirstPassword, error) 
 
 // ChangeUser changes or disables an account.
 func (c *Client) ChangeUser(ctx context.Context, number uint32, u UserChange) (User, error) {
-	return Call[User](ctx, c, http.MethodPatch, Fill(RouteUser, strconv.Itoa(int(number))), nil, u)
+	return Call[User](ctx, c, http.MethodPatch, FillRoute(RouteUser, strconv.Itoa(int(number))), nil, u)
 }
 
 // ResetUser gives an account a new initial password and removes its second factors.
 func (c *Client) ResetUser(ctx context.Context, number uint32) (FirstPassword, error) {
-	return Call[FirstPassword](ctx, c, http.MethodPost, Fill(RouteUserReset, strconv.Itoa(int(number))), nil, nil)
+	return Call[FirstPassword](ctx, c, http.MethodPost, FillRoute(RouteUserReset, strconv.Itoa(int(number))), nil, nil)
 }
 
 // UnlockUser unlocks an account that was locked after failed logins.
 func (c *Client) UnlockUser(ctx context.Context, number uint32) error {
-	_, err := Call[struct{}](ctx, c, http.MethodPost, Fill(RouteUserUnlock, strconv.Itoa(int(number))), nil, nil)
+	_, err := Call[struct{}](ctx, c, http.MethodPost, FillRoute(RouteUserUnlock, strconv.Itoa(int(number))), nil, nil)
 	return err
 }
 
 // LinkUser creates a one-time login link for a new account.
 func (c *Client) LinkUser(ctx context.Context, number uint32) (LoginLink, error) {
-	return Call[LoginLink](ctx, c, http.MethodPost, Fill(RouteUserLink, strconv.Itoa(int(number))), nil, nil)
+	return Call[LoginLink](ctx, c, http.MethodPost, FillRoute(RouteUserLink, strconv.Itoa(int(number))), nil, nil)
 }
 
 // SiteRoot returns the root certificate, as PEM, that browsers need in order to trust this site's nodes.
@@ -331,8 +331,8 @@ func Values(pairs ...string) url.Values {
 	return v
 }
 
-// Fill substitutes vals for the {…} placeholders of a route.
-func Fill(route string, vals ...string) string {
+// FillRoute substitutes vals for the {…} placeholders of a route.
+func FillRoute(route string, vals ...string) string {
 	for _, val := range vals {
 		open := strings.IndexByte(route, '{')
 		end := strings.IndexByte(route, '}')
@@ -384,7 +384,7 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 		header.Set("Authorization", "Bearer "+c.token)
 	}
 	if c.socket == "" && method != http.MethodGet {
-		header.Set(HeaderKey, rand.Text())
+		header.Set(HeaderIdempotencyKey, rand.Text())
 	}
 	backoff := task.Backoff{First: initialRetryDelay, Max: initialRetryDelay << retriesMax}
 	for retries := 0; ; retries++ {

@@ -14,9 +14,9 @@ const CodeShrinks Code = "shrinks"
 type PolicySite struct {
 	Site  string `json:"site"`
 	State string `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
-	// Holds is the version that the site last reported as in force.
-	Holds  uint64 `json:"holds,omitempty" doc:"the version that it last told was in force"`
-	Reason string `json:"reason,omitempty"`
+	// VersionInForce is the version that the site last reported as in force.
+	VersionInForce uint64 `json:"holds,omitempty" doc:"the version that it last told was in force"`
+	Reason         string `json:"reason,omitempty"`
 	// At is the time of the site's last report, by its own clock. In the state "unknown", it is when that state began.
 	At time.Time `json:"at,omitzero" doc:"of its last word, by its own clock; when unknown, since then"`
 
@@ -31,18 +31,18 @@ type PolicySite struct {
 // issued. From is 0 if there is no earlier version, and To is 0 for a draft. A doc tag of the form "of X" marks a field
 // that is set only for X.
 type PolicyChanges struct {
-	From     uint64         `json:"from" doc:"0: from nothing"`
-	To       uint64         `json:"to" doc:"0: to a draft"`
-	Title    string         `json:"title,omitempty" doc:"the comment in the first line"`
-	Before   int            `json:"entries_before"`
-	After    int            `json:"entries_after"`
-	Shrinks  bool           `json:"shrinks" doc:"by half or more"`
-	Leaves   []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
-	Added    int            `json:"added"`
-	Changed  int            `json:"changed"`
-	Removed  int            `json:"removed"`
-	Changes  []PolicyChange `json:"changes" doc:"the first 500"`
-	Mistakes []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
+	From         uint64         `json:"from" doc:"0: from nothing"`
+	To           uint64         `json:"to" doc:"0: to a draft"`
+	Title        string         `json:"title,omitempty" doc:"the comment in the first line"`
+	Before       int            `json:"entries_before"`
+	After        int            `json:"entries_after"`
+	Shrinks      bool           `json:"shrinks" doc:"by half or more"`
+	DroppedSites []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
+	Added        int            `json:"added"`
+	Changed      int            `json:"changed"`
+	Removed      int            `json:"removed"`
+	Changes      []PolicyChange `json:"changes" doc:"the first 500"`
+	Mistakes     []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
 	// Covers is set if a block list would cut off home networks or registered assets. Clients should ask the user to
 	// confirm before issuing it.
 	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
@@ -164,11 +164,11 @@ type RuleEdit struct {
 
 // RuleMistake locates an error in a rule. Lines and columns count characters from 1.
 type RuleMistake struct {
-	Line    int    `json:"line"`
-	Column  int    `json:"column"`
-	Keyword string `json:"keyword,omitempty"`
-	Reason  string `json:"reason"`
-	Instead string `json:"instead,omitempty" doc:"the keyword that was probably meant"`
+	Line       int    `json:"line"`
+	Column     int    `json:"column"`
+	Keyword    string `json:"keyword,omitempty"`
+	Reason     string `json:"reason"`
+	Suggestion string `json:"instead,omitempty" doc:"the keyword that was probably meant"`
 }
 
 // TrialRequest tests a rule against a capture. The capture is not stored.

@@ -213,10 +213,10 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 	}
 	response := record(ctx.Context(), ctx, next)
 	if response.status == http.StatusOK {
-		tag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
-		response.header.Set("ETag", tag)
+		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
+		response.header.Set("ETag", currentTag)
 		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"),
-			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, tag) {
+			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
 			response.status = http.StatusNotModified
 			response.Reset()
 		}
@@ -241,7 +241,7 @@ type Caller struct {
 
 	Certificate *tlcp.Certificate // the client certificate authenticated in the handshake; nil if none
 
-	usedRights *rightSet // the rights that May has confirmed during this call
+	usedRights *rightSet // the rights that HasRight has confirmed during this call
 }
 
 // Local reports whether the caller is the operator on the local socket rather than a network client.
@@ -296,10 +296,10 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	return nil
 }
 
-// May reports whether the caller has a right, for actions that go beyond the route's own right. An internal service,
-// which has no Caller, has no rights. After May has returned true, a stream or long call ends when the caller loses
+// HasRight reports whether the caller has a right, for actions that go beyond the route's own right. An internal service,
+// which has no Caller, has no rights. After HasRight has returned true, a stream or long call ends when the caller loses
 // that right.
-func (c *Caller) May(right user.Right) bool {
+func (c *Caller) HasRight(right user.Right) bool {
 	if c.Refusal(&Operation{Need: right}) != nil {
 		return false
 	}

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	HeaderKey      = "Idempotency-Key"
-	headerReplayed = "Idempotent-Replayed"
+	HeaderIdempotencyKey = "Idempotency-Key"
+	headerReplayed       = "Idempotent-Replayed"
 )
 
 // idempotent is middleware that gives a write repeated under the same Idempotency-Key the first response, with no
@@ -29,7 +29,7 @@ const (
 // ledger still knows that the write was done (node/storage/idempotency).
 func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	key := r.Header.Get(HeaderKey)
+	key := r.Header.Get(HeaderIdempotencyKey)
 	switch {
 	case !acceptsIdempotencyKey(ctx.Operation()):
 		next(ctx)
@@ -38,7 +38,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		next(huma.WithContext(ctx, idempotency.Call(ctx.Context(), rand.Text())))
 		return
 	case len(key) > keyBytesMax:
-		Refuse(w, Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderKey, keyBytesMax))
+		Refuse(w, Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
 		return
 	}
 	if session := CallerOf(ctx.Context()).Session; session != nil {
@@ -52,7 +52,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		ro.runAttempt(a, ctx, next)
 	case a.requestHash != requestHash:
 		Refuse(w, Problemf(CodeKeyReused, "generate a new key for each request",
-			"this %s was already used for another request", HeaderKey))
+			"this %s was already used for another request", HeaderIdempotencyKey))
 		return
 	default:
 		w.Header().Set(headerReplayed, "true")
@@ -189,7 +189,7 @@ func describeHeaders(o *huma.Operation) {
 	}
 	switch {
 	case acceptsIdempotencyKey(o):
-		header(HeaderKey, "random, and the same when the request is sent again: it then has no second effect")
+		header(HeaderIdempotencyKey, "random, and the same when the request is sent again: it then has no second effect")
 	case o.Method == http.MethodGet && respondsWithJSON(o):
 		header("If-None-Match", "the ETag of an earlier answer")
 		o.Responses["304"] = &huma.Response{Description: "The answer is still the one with that ETag"}

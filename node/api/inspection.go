@@ -71,10 +71,10 @@ type Vitals struct {
 	// Offset is Clock minus the answering node's clock. It excludes the part that the round trip could explain, so its
 	// magnitude is a lower bound.
 	Offset time.Duration `json:"offset_ns" doc:"of that clock from the answering node's, at least"`
-	// Certificate is the expiry time of the node's certificate.
-	Certificate time.Time `json:"certificate" doc:"ends"`
-	// Backup is the time of the node's latest backup.
-	Backup time.Time `json:"backup,omitzero" doc:"the last that it made"`
+	// CertificateExpiry is the expiry time of the node's certificate.
+	CertificateExpiry time.Time `json:"certificate" doc:"ends"`
+	// LastBackup is the time of the node's latest backup.
+	LastBackup time.Time `json:"backup,omitzero" doc:"the last that it made"`
 
 	ClockTrusted  bool          `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`
 	Captures      []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
@@ -130,9 +130,9 @@ type Standard struct {
 // Clause is one requirement of a standard. It is met when all its findings are met.
 type Clause struct {
 	Number string `json:"number"`
-	// Demand summarizes the requirement.
-	Demand Wording `json:"demand" doc:"in short, not the standard's own words"`
-	State  string  `json:"state" enum:"met,unknown,missing"`
+	// Requirement summarizes the requirement.
+	Requirement Wording `json:"demand" doc:"in short, not the standard's own words"`
+	State       string  `json:"state" enum:"met,unknown,missing"`
 	// Hardware is set if the clause requires a hardware cryptographic module.
 	Hardware bool `json:"hardware,omitempty" doc:"keys in software cannot meet it"`
 	// Findings are sorted worst first, so the first one determines State.
@@ -154,10 +154,10 @@ type ComplianceFile struct {
 
 // Feeds lists the sources of this node's packets and logs.
 type Feeds struct {
-	Zones []string      `json:"zones"`
-	Step  time.Duration `json:"step_ns" doc:"between samples"`
-	Feeds []Feed        `json:"feeds"`
-	More  int           `json:"more" doc:"senders not listed: those that sent least"`
+	Zones           []string      `json:"zones"`
+	Step            time.Duration `json:"step_ns" doc:"between samples"`
+	Feeds           []Feed        `json:"feeds"`
+	UnlistedSenders int           `json:"more" doc:"senders not listed: those that sent least"`
 }
 
 // Feed is a capture source, one sender of a log input, or an input that has no senders yet.
@@ -184,10 +184,10 @@ type Feed struct {
 type FeedSample struct {
 	At   time.Time `json:"at"`
 	Read uint64    `json:"read"`
-	// Unread counts lines that were stored unparsed, because no mapping pack (a set of log parsing rules) recognized
+	// Unparsed counts lines that were stored unparsed, because no mapping pack (a set of log parsing rules) recognized
 	// them.
-	Unread uint64 `json:"unread" doc:"kept, but no mapping pack knew them"`
-	Lost   uint64 `json:"lost"`
+	Unparsed uint64 `json:"unread" doc:"kept, but no mapping pack knew them"`
+	Lost     uint64 `json:"lost"`
 }
 
 // LimitStatus reports how much of a limit is used.

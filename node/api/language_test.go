@@ -20,7 +20,7 @@ func askIn(t *testing.T, h http.Handler, who *Caller, language, method, path, bo
 	r, w := httptest.NewRequestWithContext(WithCaller(t.Context(), who), method, path,
 		strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Content-Type", jsonType)
-	r.Header.Set(HeaderKey, "k")
+	r.Header.Set(HeaderIdempotencyKey, "k")
 	if language != "" {
 		r.Header.Set(headerLanguage, language)
 	}

@@ -92,14 +92,14 @@ type BackupRequest struct {
 
 // Backup describes a completed backup.
 type Backup struct {
-	Note       string    `json:"note"` // the file that identifies the backup
-	At         time.Time `json:"at"`
-	Index      uint64    `json:"index"` // Raft index of the last entry in the state
-	StateBytes int64     `json:"state_bytes"`
-	Segments   int       `json:"segments"` // total number of history segments
-	Copied     int       `json:"copied"`   // segments copied by this backup; the others were already there
+	ManifestPath string    `json:"note"` // the file that identifies the backup
+	At           time.Time `json:"at"`
+	Index        uint64    `json:"index"` // Raft index of the last entry in the state
+	StateBytes   int64     `json:"state_bytes"`
+	Segments     int       `json:"segments"` // total number of history segments
+	Copied       int       `json:"copied"`   // segments copied by this backup; the others were already there
 
 	Key              string `json:"key,omitempty"`     // fingerprint of the site key in the backup
-	Planned          bool   `json:"planned,omitempty"` // stored in the configured backup directory
+	Scheduled        bool   `json:"planned,omitempty"` // stored in the configured backup directory
 	UnverifiedReason string `json:"untried,omitempty"` // why no trial restore was made
 }

@@ -21,14 +21,14 @@ const (
 type legacyWriter struct {
 	http.ResponseWriter
 	convert func(object)
-	refused bool
+	failed  bool
 	buffer  []byte
 }
 
 // WriteHeader delays an error status until finish.
 func (w *legacyWriter) WriteHeader(status int) {
-	w.refused = status >= http.StatusBadRequest
-	if !w.refused {
+	w.failed = status >= http.StatusBadRequest
+	if !w.failed {
 		w.Header().Del("Content-Length")
 		w.ResponseWriter.WriteHeader(status)
 	}
@@ -36,11 +36,11 @@ func (w *legacyWriter) WriteHeader(status int) {
 
 // Write converts and forwards every complete line.
 func (w *legacyWriter) Write(p []byte) (int, error) {
-	if w.convert == nil && !w.refused {
+	if w.convert == nil && !w.failed {
 		return w.ResponseWriter.Write(p)
 	}
 	w.buffer = append(w.buffer, p...)
-	for !w.refused {
+	for !w.failed {
 		line, rest, complete := bytes.Cut(w.buffer, []byte("\n"))
 		if !complete {
 			break
@@ -72,7 +72,7 @@ func (w *legacyWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func (w *legacyWriter) finish() {
 	switch {
-	case w.refused:
+	case w.failed:
 		p := &Problem{}
 		if err := json.Unmarshal(w.buffer, p); err != nil || p.Code == "" {
 			p = Problemf(CodeInternal, "", "%s", bytes.TrimSpace(w.buffer))

@@ -37,20 +37,20 @@ type LoginLink struct {
 
 // LoginStep describes the next step of a login.
 type LoginStep struct {
-	Next      string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
-	Ticket    string    `json:"ticket,omitempty"`
-	Kinds     []string  `json:"kinds,omitempty"` // kinds of second factor that are accepted
-	Name      string    `json:"name,omitempty"`
-	LastLogin time.Time `json:"last_login,omitzero"`
-	From      string    `json:"last_from,omitempty"`
+	Next          string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
+	Ticket        string    `json:"ticket,omitempty"`
+	Kinds         []string  `json:"kinds,omitempty"` // kinds of second factor that are accepted
+	Name          string    `json:"name,omitempty"`
+	LastLogin     time.Time `json:"last_login,omitzero"`
+	LastLoginFrom string    `json:"last_from,omitempty"`
 }
 
 // LoginWays holds the settings that the login page needs.
 type LoginWays struct {
-	Site     string `json:"site"`
-	Provider string `json:"provider,omitempty"` // title of the OpenID provider, if there is one
-	Failures int    `json:"failures"`           // number of failures that locks an account
-	Locked   int    `json:"locked_minutes"`
+	Site           string `json:"site"`
+	Provider       string `json:"provider,omitempty"` // title of the OpenID provider, if there is one
+	MaxFailures    int    `json:"failures"`           // number of failures that locks an account
+	LockoutMinutes int    `json:"locked_minutes"`
 }
 
 // Ticket identifies a login in progress.
@@ -140,24 +140,24 @@ type GlimpseSite struct {
 
 // Me describes the calling user.
 type Me struct {
-	Number    uint32       `json:"number"`
-	Name      string       `json:"name"`
-	FullName  string       `json:"full,omitempty"`
-	Unit      string       `json:"unit,omitempty"`
-	Roles     []user.Role  `json:"roles"`
-	Rights    []user.Right `json:"rights"`
-	Todo      []string     `json:"todo"`   // setup steps required before anything else: password, factor
-	Locked    bool         `json:"locked"` // the session waits for a factor
-	Idle      int          `json:"idle_minutes"`
-	Until     time.Time    `json:"until"`
-	Factors   []Factor     `json:"factors"`
-	Codes     int          `json:"recovery_codes"` // unused recovery codes
-	LastLogin time.Time    `json:"last_login"`
-	From      string       `json:"last_from,omitempty"`
-	Site      string       `json:"site"`
-	Source    string       `json:"source,omitempty"` // external source of the account: ldap, oidc, above
-	ByLink    bool         `json:"by_link"`          // the first password is set without an old one
-	Rules     user.Rules   `json:"rules"`
+	Number            uint32       `json:"number"`
+	Name              string       `json:"name"`
+	FullName          string       `json:"full,omitempty"`
+	Unit              string       `json:"unit,omitempty"`
+	Roles             []user.Role  `json:"roles"`
+	Rights            []user.Right `json:"rights"`
+	Todo              []string     `json:"todo"`   // setup steps required before anything else: password, factor
+	Locked            bool         `json:"locked"` // the session waits for a factor
+	IdleMinutes       int          `json:"idle_minutes"`
+	Until             time.Time    `json:"until"`
+	Factors           []Factor     `json:"factors"`
+	RecoveryCodesLeft int          `json:"recovery_codes"` // unused recovery codes
+	LastLogin         time.Time    `json:"last_login"`
+	LastLoginFrom     string       `json:"last_from,omitempty"`
+	Site              string       `json:"site"`
+	Source            string       `json:"source,omitempty"` // external source of the account: ldap, oidc, above
+	ByLink            bool         `json:"by_link"`          // the first password is set without an old one
+	Rules             user.Rules   `json:"rules"`
 }
 
 // Factor is a second authentication factor.
@@ -210,11 +210,11 @@ type TokenRequest struct {
 
 // TokenLine describes a token in a list.
 type TokenLine struct {
-	ID     string       `json:"id"`
-	Name   string       `json:"name"`
-	Rights []user.Right `json:"rights"`
-	Made   time.Time    `json:"made"`
-	Until  time.Time    `json:"until"`
+	ID      string       `json:"id"`
+	Name    string       `json:"name"`
+	Rights  []user.Right `json:"rights"`
+	Created time.Time    `json:"made"`
+	Until   time.Time    `json:"until"`
 
 	Certificate bool `json:"certificate,omitempty"`
 }
@@ -228,29 +228,29 @@ type Token struct {
 
 // User is an account as administrators see it.
 type User struct {
-	Number   uint32      `json:"number"`
-	Revision uint32      `json:"revision"`
-	Name     string      `json:"name"`
-	FullName string      `json:"full,omitempty"`
-	Unit     string      `json:"unit,omitempty"`
-	Phone    string      `json:"phone,omitempty"`
-	Roles    []user.Role `json:"roles"`
-	Own      []user.Role `json:"own_roles"` // roles assigned directly, not through a group
-	Groups   []string    `json:"groups"`
-	Source   string      `json:"source,omitempty"` // external source of the account: ldap, oidc, above
-	Unused   bool        `json:"unused"`           // locked because it has not been used for too long
-	Made     time.Time   `json:"made"`
-	Until    time.Time   `json:"until,omitzero"`
-	// Stopped is the reason why the account is disabled, or "" if it is enabled.
-	Stopped string `json:"stopped,omitempty"`
-	// Locked is the time until which the account is locked.
-	Locked time.Time `json:"locked,omitzero"`
-	// Fresh is set if the password must be changed before anything else.
-	Fresh    bool      `json:"fresh"`
-	Factors  []Factor  `json:"factors"`
-	Seen     time.Time `json:"seen,omitzero"`
-	From     string    `json:"from,omitempty"`
-	Sessions int       `json:"sessions"`
+	Number              uint32      `json:"number"`
+	Revision            uint32      `json:"revision"`
+	Name                string      `json:"name"`
+	FullName            string      `json:"full,omitempty"`
+	Unit                string      `json:"unit,omitempty"`
+	Phone               string      `json:"phone,omitempty"`
+	Roles               []user.Role `json:"roles"`
+	DirectRoles         []user.Role `json:"own_roles"` // roles assigned directly, not through a group
+	Groups              []string    `json:"groups"`
+	Source              string      `json:"source,omitempty"` // external source of the account: ldap, oidc, above
+	LockedForInactivity bool        `json:"unused"`           // locked because it has not been used for too long
+	Created             time.Time   `json:"made"`
+	Until               time.Time   `json:"until,omitzero"`
+	// DisabledReason is the reason why the account is disabled, or "" if it is enabled.
+	DisabledReason string `json:"stopped,omitempty"`
+	// LockedUntil is the time until which the account is locked.
+	LockedUntil time.Time `json:"locked,omitzero"`
+	// MustChangePassword is set if the password must be changed before anything else.
+	MustChangePassword bool      `json:"fresh"`
+	Factors            []Factor  `json:"factors"`
+	LastLogin          time.Time `json:"seen,omitzero"`
+	LastLoginFrom      string    `json:"from,omitempty"`
+	Sessions           int       `json:"sessions"`
 }
 
 // NewUser describes an account to create.
@@ -262,8 +262,8 @@ type NewUser struct {
 	Roles    []user.Role `json:"roles,omitempty"`
 	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
 	Until    time.Time   `json:"until,omitzero"`
-	// Sole creates the account of a site that has only one officer. It gets all the roles that the tag lists.
-	Sole bool `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
+	// SoleOfficer creates the account of a site that has only one officer. It gets all the roles that the tag lists.
+	SoleOfficer bool `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
 // UserChange lists changes to an account. Omitted fields stay unchanged.
@@ -276,8 +276,8 @@ type UserChange struct {
 	Roles    []user.Role `json:"roles,omitzero"`
 	Groups   []string    `json:"groups,omitzero" maxItems:"32"`
 	Until    *time.Time  `json:"until,omitempty"`
-	// Stopped disables the account and gives the reason. An empty string enables it.
-	Stopped *string `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
+	// DisabledReason disables the account and gives the reason. An empty string enables it.
+	DisabledReason *string `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
 }
 
 // FirstPassword is shown once, and has to be changed at the first login.
@@ -331,7 +331,7 @@ func (c *Client) SetGroup(ctx context.Context, g user.Group) error {
 
 // RemoveGroup removes a group.
 func (c *Client) RemoveGroup(ctx context.Context, name string) error {
-	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteUserGroup, name), nil, nil)
+	_, err := Call[struct{}](ctx, c, http.MethodDelete, FillRoute(RouteUserGroup, name), nil, nil)
 	return err
 }
 
@@ -347,7 +347,7 @@ func (c *Client) Admit(ctx context.Context, a user.Admission) (user.Admission, e
 
 // EndAdmission ends an admission early.
 func (c *Client) EndAdmission(ctx context.Context, id string) error {
-	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteAdmission, id), nil, nil)
+	_, err := Call[struct{}](ctx, c, http.MethodDelete, FillRoute(RouteAdmission, id), nil, nil)
 	return err
 }
 

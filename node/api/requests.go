@@ -23,7 +23,7 @@ type Request struct {
 	Number      uint32         `json:"number"`
 	Operation   string         `json:"operation"` // its operation id in the OpenAPI document
 	State       approval.State `json:"state" enum:"waiting,agreed,declined,withdrawn,done,failed,lapsed"`
-	Asked       Signature      `json:"asked"`
+	Requested   Signature      `json:"asked"`
 	Decided     *Signature     `json:"decided,omitempty"`
 	Until       time.Time      `json:"until"` // expiry time
 	Reason      string         `json:"why,omitempty"`
@@ -136,7 +136,7 @@ func isApprovedCall(ctx context.Context) bool { return ctx.Value(approvedCallKey
 // executeApproved makes an approved call on behalf of its requester. The call passes through the normal middleware, so
 // rights that the requester has since lost no longer apply.
 func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
-	session, err := ro.Core.Users.OnBehalf(r.Asked.Number, r.Call.From)
+	session, err := ro.Core.Users.OnBehalf(r.Requested.Number, r.Call.From)
 	if err != nil {
 		return err
 	}
@@ -244,7 +244,7 @@ func requestRoutes(router *Router) {
 }
 
 func canSeeRequest(caller *Caller, r approval.Request) bool {
-	return caller.May(user.RightRoles) || caller.May(user.RightAudit) || caller.Session.Account.Number == r.Asker
+	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) || caller.Session.Account.Number == r.Asker
 }
 
 func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
@@ -269,7 +269,7 @@ func (ro *Router) requestOf(r approval.Request) Request {
 		Number:    r.Number,
 		Operation: r.Operation,
 		State:     r.State,
-		Asked:     *signatureOf(r.Asker, r.Asked),
+		Requested: *signatureOf(r.Asker, r.Asked),
 		Until:     r.Until,
 		Reason:    r.Why,
 		Remark:    r.Remark,
@@ -287,10 +287,10 @@ func (c *Client) Requests(ctx context.Context) ([]Request, error) {
 
 // Request returns one approval request, including its call.
 func (c *Client) Request(ctx context.Context, number string) (Request, error) {
-	return Get[Request](ctx, c, Fill(RouteRequest, number), nil)
+	return Get[Request](ctx, c, FillRoute(RouteRequest, number), nil)
 }
 
 // DecideRequest decides on a request. verb is "agree" or "decline".
 func (c *Client) DecideRequest(ctx context.Context, number, verb, remark string) (Request, error) {
-	return Post[Request](ctx, c, Fill(RouteRequest, number)+"/"+verb, Remark{remark})
+	return Post[Request](ctx, c, FillRoute(RouteRequest, number)+"/"+verb, Remark{remark})
 }

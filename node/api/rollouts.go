@@ -25,8 +25,8 @@ type PolicyTerms struct {
 type RolloutPlan struct {
 	Canaries []string `json:"canaries,omitempty" maxItems:"1024" doc:"site codes, each meaning that site alone, or labels"`
 	Shares   []int    `json:"shares,omitempty" maxItems:"6" doc:"per cent of all sites, ascending"`
-	// Watch is how long each wave must stay healthy before the next begins.
-	Watch time.Duration `json:"watch_ns,omitempty" doc:"for how long each wave has to be well; absent: 5 minutes"`
+	// ObservationPeriod is how long each wave must stay healthy before the next begins.
+	ObservationPeriod time.Duration `json:"watch_ns,omitempty" doc:"for how long each wave has to be well; absent: 5 minutes"`
 	// Limits holds the thresholds of the health gate. The tag gives each key with its unit and default: a multiple of
 	// the usual value, percentage points, or a number of sites.
 	Limits    map[string]float64 `json:"limits,omitempty" doc:"alerts (times the usual, 3), drops (points, 0.1), cpu (points, 10), refused (sites, 0), ailing (sites, 0)"`
@@ -37,11 +37,11 @@ type RolloutPlan struct {
 type Rollout struct {
 	Version uint64 `json:"version"`
 	// Base is the version in force at the sites that the roll-out has not reached, or 0 if there is none.
-	Base      uint64        `json:"base" doc:"in force where it has not arrived; 0: nothing"`
-	State     string        `json:"state" enum:"running,paused,finished,rolled-back,replaced"`
-	Waves     []RolloutWave `json:"waves"`
-	Watch     time.Duration `json:"watch_ns"`
-	OnFailure string        `json:"on_failure" enum:"pause,rollback"`
+	Base              uint64        `json:"base" doc:"in force where it has not arrived; 0: nothing"`
+	State             string        `json:"state" enum:"running,paused,finished,rolled-back,replaced"`
+	Waves             []RolloutWave `json:"waves"`
+	ObservationPeriod time.Duration `json:"watch_ns"`
+	OnFailure         string        `json:"on_failure" enum:"pause,rollback"`
 	// Gate holds the health measurements from the last time that a wave passed or failed.
 	Gate []GateReading `json:"gate" doc:"when a wave last passed or failed"`
 }
@@ -99,9 +99,9 @@ type DryRun struct {
 
 // DryRunHit is one rule or entry in a dry run.
 type DryRunHit struct {
-	What   string `json:"what"`
-	Before uint64 `json:"before"`
-	After  uint64 `json:"after"`
+	RuleOrEntry string `json:"what"`
+	Before      uint64 `json:"before"`
+	After       uint64 `json:"after"`
 }
 
 // PolicyDrift is the difference between the issued policies and those that nodes report as running.

@@ -47,19 +47,19 @@ func nodeRoutes(r *Router) {
 
 // InputStatus reports the state and counters of one log input.
 type InputStatus struct {
-	Name      string         `json:"name"`
-	Type      string         `json:"type"`
-	State     string         `json:"state"` // waiting, running, failed (retried soon), done
-	Listens   []string       `json:"listens,omitempty"`
-	Error     string         `json:"error,omitempty"`
-	Lines     uint64         `json:"lines"`
-	Bytes     uint64         `json:"bytes"`
-	Shed      uint64         `json:"shed"`      // dropped for lack of capacity
-	Cut       uint64         `json:"cut"`       // longer than 64 KiB
-	Unread    uint64         `json:"unread"`    // not recognized by any mapping pack
-	Malformed uint64         `json:"malformed"` // not valid as a log
-	Count     int            `json:"senders_count"`
-	Senders   []SenderStatus `json:"senders"` // the busiest senders, at most 100
+	Name        string         `json:"name"`
+	Type        string         `json:"type"`
+	State       string         `json:"state"` // waiting, running, failed (retried soon), done
+	Listens     []string       `json:"listens,omitempty"`
+	Error       string         `json:"error,omitempty"`
+	Lines       uint64         `json:"lines"`
+	Bytes       uint64         `json:"bytes"`
+	Shed        uint64         `json:"shed"`      // dropped for lack of capacity
+	Cut         uint64         `json:"cut"`       // longer than 64 KiB
+	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack
+	Malformed   uint64         `json:"malformed"` // not valid as a log
+	SenderCount int            `json:"senders_count"`
+	Senders     []SenderStatus `json:"senders"` // the busiest senders, at most 100
 
 	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 

@@ -173,12 +173,12 @@ func nextLoginStep(result user.LoginResult) LoginStep {
 		return LoginStep{Next: "in", Name: result.FullName}
 	}
 	return LoginStep{
-		Next:      "code",
-		Ticket:    result.Ticket,
-		Kinds:     result.Kinds,
-		Name:      result.FullName,
-		LastLogin: result.LastLogin,
-		From:      result.From,
+		Next:          "code",
+		Ticket:        result.Ticket,
+		Kinds:         result.Kinds,
+		Name:          result.FullName,
+		LastLogin:     result.LastLogin,
+		LastLoginFrom: result.From,
 	}
 }
 
@@ -286,7 +286,7 @@ func selfRoutes(r *Router) {
 				ID:          x.ID,
 				Name:        x.Token,
 				Rights:      x.TokenRights,
-				Made:        x.Began,
+				Created:     x.Began,
 				Until:       x.Until,
 				Certificate: x.Factors == user.FactorCertificate,
 			})
@@ -325,9 +325,9 @@ func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
 		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit,
-		Roles: a.Roles, Rights: []user.Right{}, Todo: session.Todo, Locked: session.Locked, Idle: rules.IdleMinutes,
-		Until: session.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen,
-		From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: session.ByLink() && a.Fresh, Rules: rules,
+		Roles: a.Roles, Rights: []user.Right{}, Todo: session.Todo, Locked: session.Locked, IdleMinutes: rules.IdleMinutes,
+		Until: session.Until, Factors: factorsOf(a), RecoveryCodesLeft: a.Recovery, LastLogin: a.Seen,
+		LastLoginFrom: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: session.ByLink() && a.Fresh, Rules: rules,
 	}
 	if out.Todo == nil {
 		out.Todo = []string{}
@@ -466,7 +466,7 @@ func externalLoginRoutes(r *Router) {
 		Summary: "What the login page has to know",
 	}, func(context.Context, *NoInput) (LoginWays, error) {
 		rules := users.Rules()
-		ways := LoginWays{Site: r.Core.Site, Failures: rules.Failures, Locked: rules.LockoutMinutes}
+		ways := LoginWays{Site: r.Core.Site, MaxFailures: rules.Failures, LockoutMinutes: rules.LockoutMinutes}
 		d, err := users.Directories()
 		if d.OIDC != nil {
 			ways.Provider = d.OIDC.Title

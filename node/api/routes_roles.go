@@ -94,6 +94,6 @@ func (c *Client) SetRole(ctx context.Context, r user.SiteRole) error {
 
 // RemoveRole removes a custom role that no account holds.
 func (c *Client) RemoveRole(ctx context.Context, name string) error {
-	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteRole, name), nil, nil)
+	_, err := Call[struct{}](ctx, c, http.MethodDelete, FillRoute(RouteRole, name), nil, nil)
 	return err
 }

@@ -49,7 +49,7 @@ func userRoutes(r *Router) {
 		add := users.Add
 		// The only officer of a site combines administrator roles that are otherwise separated, so only the node's
 		// operator may create that account.
-		if u.Sole {
+		if u.SoleOfficer {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
 					"an account with two separated administrator roles cannot be created from the console")
@@ -299,7 +299,7 @@ func accessRoutes(r *Router) {
 
 // buildUserChange merges the requested changes with the account's unchanged profile fields.
 func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Change, error) {
-	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
+	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.DisabledReason}
 	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}
@@ -319,26 +319,26 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 
 func userOf(a *user.Account) User {
 	return User{
-		Number:   a.Number,
-		Revision: a.Revision,
-		Name:     a.Name,
-		FullName: a.Full,
-		Unit:     a.Unit,
-		Phone:    a.Phone,
-		Roles:    a.Roles,
-		Made:     a.Made,
-		Until:    a.Until,
-		Stopped:  a.Stopped,
-		Locked:   a.Locked,
-		Fresh:    a.Fresh,
-		Factors:  factorsOf(a),
-		Seen:     a.Seen,
-		From:     a.From,
-		Sessions: a.Sessions,
-		Own:      append([]user.Role{}, a.Own...),
-		Groups:   append([]string{}, a.Groups...),
-		Source:   a.Source,
-		Unused:   a.Unused,
+		Number:              a.Number,
+		Revision:            a.Revision,
+		Name:                a.Name,
+		FullName:            a.Full,
+		Unit:                a.Unit,
+		Phone:               a.Phone,
+		Roles:               a.Roles,
+		Created:             a.Made,
+		Until:               a.Until,
+		DisabledReason:      a.Stopped,
+		LockedUntil:         a.Locked,
+		MustChangePassword:  a.Fresh,
+		Factors:             factorsOf(a),
+		LastLogin:           a.Seen,
+		LastLoginFrom:       a.From,
+		Sessions:            a.Sessions,
+		DirectRoles:         append([]user.Role{}, a.Own...),
+		Groups:              append([]string{}, a.Groups...),
+		Source:              a.Source,
+		LockedForInactivity: a.Unused,
 	}
 }
 

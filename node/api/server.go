@@ -133,23 +133,23 @@ func withPeer(ctx context.Context, c net.Conn) context.Context {
 // call that takes longer, because its deadline applies to the read with which the server detects a disconnect.
 type timedBody struct {
 	io.ReadCloser
-	out *http.ResponseController
+	controller *http.ResponseController
 }
 
 func (s *Server) withReadTimeout(w http.ResponseWriter, body io.ReadCloser) io.ReadCloser {
-	out := http.NewResponseController(w)
+	controller := http.NewResponseController(w)
 	if body == http.NoBody {
 		return body
 	}
-	_ = out.SetReadDeadline(time.Now().Add(s.cfg.IOTimeout)) // not a connection (a test's recorder): nothing to limit
-	return timedBody{body, out}
+	_ = controller.SetReadDeadline(time.Now().Add(s.cfg.IOTimeout)) // not a connection (a test's recorder): nothing to limit
+	return timedBody{body, controller}
 }
 
 // Read reads from the body, and clears the deadline when the body ends.
 func (b timedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	if err != nil {
-		_ = b.out.SetReadDeadline(time.Time{})
+		_ = b.controller.SetReadDeadline(time.Time{})
 	}
 	return n, err
 }

@@ -16,15 +16,15 @@ const (
 // Settings describes a node's data collection: capture sources, log inputs and related options.
 type Settings struct {
 	Node           string          `json:"node"`
-	Sources        []Collected     `json:"sources"`
-	Inputs         []Collected     `json:"inputs"`
+	Sources        []CollectorItem `json:"sources"`
+	Inputs         []CollectorItem `json:"inputs"`
 	HomeNetworks   HomeNetworks    `json:"home_networks"`
 	Evidence       EvidenceSetting `json:"evidence"`
 	LogDirectories []string        `json:"log_directories" doc:"where an input that is made over the network may read files"`
 }
 
-// Collected is one capture source or log input.
-type Collected struct {
+// CollectorItem is one capture source or log input.
+type CollectorItem struct {
 	Name     string        `json:"name"`
 	Origin   string        `json:"origin" enum:"file,api"`
 	Settings config.Values `json:"settings" doc:"the keys of the configuration file, with their defaults"`
@@ -88,8 +88,8 @@ type SetupStep struct {
 	State string `json:"state" enum:"open,done,skipped"`
 }
 
-// CollectChange is a change to a source or an input.
-type CollectChange struct {
+// CollectorChange is a change to a source or an input.
+type CollectorChange struct {
 	Name     string // the source or input to replace; "" adds a new one
 	Operator bool   // requested on the local socket, so it may name any file on the machine
 	CollectRequest

@@ -26,12 +26,12 @@ type TopologySite struct {
 	Health SiteHealth `json:"health"`
 
 	// Probe marks a site that only monitors; its users and cases are at its parent.
-	Probe  bool           `json:"probe,omitempty"`
-	Key    string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
-	Offset *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
-	// ClockOff is set if Offset is too large.
-	ClockOff bool   `json:"clock_off,omitempty" doc:"that is too much"`
-	Backlog  uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
+	Probe       bool           `json:"probe,omitempty"`
+	Key         string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
+	ClockOffset *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
+	// ClockSkewed is set if Offset is too large.
+	ClockSkewed bool   `json:"clock_off,omitempty" doc:"that is too much"`
+	Backlog     uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
 	// TopologyVersion is the version of the topology document that the site follows.
 	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`

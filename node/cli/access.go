@@ -58,7 +58,7 @@ func userChangeCommand() command.Command {
 			change := api.UserChange{Roles: parseListFlag[user.Role](roles), Groups: parseListFlag[string](groups)}
 			if *resume {
 				// Stopped holds the reason for disabling an account, so an empty one enables it again.
-				change.Stopped = new("")
+				change.DisabledReason = new("")
 			} else if roles == nil && groups == nil {
 				return command.Usagef("want --role, --group or --resume")
 			}
@@ -326,8 +326,8 @@ func printRequests(f *command.Flags, all ...api.Request) error {
 		func(r api.Request) []any {
 			return []any{
 				r.Number,
-				command.FormatTime(r.Asked.At),
-				r.Asked.Name,
+				command.FormatTime(r.Requested.At),
+				r.Requested.Name,
 				r.Operation,
 				command.Word(r.State),
 				cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name,
@@ -372,7 +372,7 @@ func requestShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
-			return command.PrintPairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Reason,
+			return command.PrintPairs(f.Env.Stdout, "by", r.Requested.Name, "why", r.Reason,
 				"state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest,
 				"body", string(r.Call.Body))
 		}

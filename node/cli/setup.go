@@ -425,7 +425,7 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 	for _, name := range s.interfaces {
 		settings, err := collectormod.Settings(ctx, client)
 		if err == nil &&
-			!slices.ContainsFunc(settings.Sources, func(c api.Collected) bool {
+			!slices.ContainsFunc(settings.Sources, func(c api.CollectorItem) bool {
 				return c.Settings.Text("interface") == name
 			}) {
 			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources,
@@ -441,7 +441,7 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 // createAccounts creates the first accounts of a site, and a login link for each administrator or auditor who has not
 // set a password yet.
 func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
-	wanted := []api.NewUser{{Name: s.user, Sole: true}}
+	wanted := []api.NewUser{{Name: s.user, SoleOfficer: true}}
 	if s.separateDuties {
 		wanted = []api.NewUser{
 			{Name: s.user, Roles: []user.Role{user.RoleSystem}},
@@ -466,7 +466,7 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	for _, u := range users {
 		// Fresh means that the initial password has not been changed, and Stopped is the reason why an account is
 		// disabled.
-		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" ||
+		if !u.MustChangePassword || len(u.Factors) > 0 || u.DisabledReason != "" ||
 			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue
 		}

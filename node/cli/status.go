@@ -58,7 +58,7 @@ func alertsLine(e command.Env, s api.Status) string {
 	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
 		disk = e.T("on disk")
 	}
-	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Folded, p.Committed,
+	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Aggregated, p.Committed,
 		p.Queued, p.Spooled, disk, p.Shed)
 }
 
@@ -94,11 +94,11 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	if s.ReadOnly != "" {
 		lines = append(lines, "ledger", e.Sprintf("%s; alerts wait on this node", e.Message(s.ReadOnly)))
 	}
-	if s.Keys != "" {
-		lines = append(lines, "site keys", e.Message(s.Keys))
+	if s.KeyProblem != "" {
+		lines = append(lines, "site keys", e.Message(s.KeyProblem))
 	}
-	if s.Clock != "" {
-		lines = append(lines, "clock", e.Message(s.Clock))
+	if s.ClockProblem != "" {
+		lines = append(lines, "clock", e.Message(s.ClockProblem))
 	}
 	if s.Revoked != "" {
 		lines = append(lines, "revoked", e.Message(s.Revoked))
@@ -107,7 +107,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Parent.Advice != nil {
 			lines = append(lines, "to do", s.Parent.Advice.In(e.Lang()))
 		}
-		for _, reason := range s.Parent.Waits {
+		for _, reason := range s.Parent.BlockedClasses {
 			lines = append(lines, "waits", e.Message(reason))
 		}
 	}
@@ -116,7 +116,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 			"panicked",
 			e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Service, p.Times, p.Reason))
 	}
-	for _, l := range s.Halted {
+	for _, l := range s.HaltedStreams {
 		lines = append(lines,
 			"halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))
 	}
@@ -173,11 +173,11 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 
 // inputNotes summarises an input's senders, losses and errors.
 func inputNotes(e command.Env, in api.InputStatus) string {
-	notes := []string{e.Sprintf("%d senders", in.Count)}
+	notes := []string{e.Sprintf("%d senders", in.SenderCount)}
 	for _, n := range []struct {
 		count uint64
 		what  string
-	}{{in.Shed, "dropped"}, {in.Cut, "cut"}, {in.Malformed, "malformed"}, {in.Unread, "not understood"}} {
+	}{{in.Shed, "dropped"}, {in.Cut, "cut"}, {in.Malformed, "malformed"}, {in.Unparsed, "not understood"}} {
 		if n.count > 0 {
 			notes = append(notes, e.Sprintf("%d %s", n.count, command.Word(n.what)))
 		}
@@ -259,7 +259,7 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 			return e.Sprintf("%.1f %% (limit %g %%)", v, limit)
 		}
 		out = append(out, "load", e.Sprintf("level %d, processors %s, memory %s, shed %d bytes of payload and %d flows",
-			l.Level, percent(l.CPU, l.CPULimit), percent(l.Memory, l.MemoryLimit), l.CutBytes, l.Flows))
+			l.Level, percent(l.CPU, l.CPULimit), percent(l.Memory, l.MemoryLimit), l.ShedPayloadBytes, l.ShedFlows))
 	}
 	if l := s.Load; l.Evictions > 0 {
 		out = append(out,

@@ -38,15 +38,15 @@ officer: system, security, duty and analyst in one account, which the compliance
 				return err
 			}
 			r := api.NewUser{
-				Name:     f.Args[0],
-				FullName: *full,
-				Unit:     *unit,
-				Phone:    *phone,
-				Roles:    parseListFlag[user.Role](roles),
-				Groups:   groups,
-				Sole:     *sole,
+				Name:        f.Args[0],
+				FullName:    *full,
+				Unit:        *unit,
+				Phone:       *phone,
+				Roles:       parseListFlag[user.Role](roles),
+				Groups:      groups,
+				SoleOfficer: *sole,
 			}
-			if len(r.Roles)+len(r.Groups) == 0 && !r.Sole {
+			if len(r.Roles)+len(r.Groups) == 0 && !r.SoleOfficer {
 				return command.Usagef("want --role or --group")
 			}
 			if *until != "" {
@@ -148,7 +148,7 @@ func userListCommand() command.Command {
 					roleNames(f, u.Roles...),
 					joinUntranslated(u.Groups),
 					joinTranslated(f, factors),
-					command.FormatTime(u.Seen),
+					command.FormatTime(u.LastLogin),
 					userState(f, &u),
 				}
 			})
@@ -161,17 +161,17 @@ const cliDisableReason = "stopped at the command line"
 
 func userState(f *command.Flags, u *api.User) string {
 	switch now := time.Now(); {
-	case u.Stopped == cliDisableReason: // any other reason was entered by a user, and is not translated
+	case u.DisabledReason == cliDisableReason: // any other reason was entered by a user, and is not translated
 		return f.Sprintf("stopped: %s", f.T(cliDisableReason))
-	case u.Stopped != "":
-		return f.Sprintf("stopped: %s", u.Stopped)
+	case u.DisabledReason != "":
+		return f.Sprintf("stopped: %s", u.DisabledReason)
 	case !u.Until.IsZero() && u.Until.Before(now):
 		return f.Sprintf("ended %s", beijing.Format(u.Until, time.DateOnly))
-	case u.Locked.After(now):
-		return f.Sprintf("locked until %s", beijing.Format(u.Locked, time.TimeOnly))
-	case u.Unused:
+	case u.LockedUntil.After(now):
+		return f.Sprintf("locked until %s", beijing.Format(u.LockedUntil, time.TimeOnly))
+	case u.LockedForInactivity:
 		return f.T("locked: not used for too long")
-	case u.Fresh:
+	case u.MustChangePassword:
 		return f.T("first password not changed yet")
 	case u.Sessions > 0:
 		return f.T("logged in")
@@ -255,7 +255,7 @@ func userDisableCommand() command.Command {
 				return err
 			}
 			reason := cliDisableReason
-			_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &reason})
+			_, err := c.ChangeUser(ctx, u.Number, api.UserChange{DisabledReason: &reason})
 			return err
 		})
 }

@@ -175,7 +175,7 @@ func checkAlerts(f *facts) finding {
 func checkLogCollection(f *facts) finding {
 	senders := 0
 	for _, in := range f.Status.Inputs {
-		senders += in.Count
+		senders += in.SenderCount
 	}
 	return newFinding("collection", "集中收集日志", "Logs are collected").metIf(senders > 0, "本节点接收 %d 个来源的日志",
 		"senders of logs to this node: %d", senders).

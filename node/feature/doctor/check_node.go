@@ -228,10 +228,10 @@ func checkHealth(f *facts) finding {
 }
 
 func checkBackups(f *facts) finding {
-	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.Backup.Compare(b.Backup) })
-	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.Backup) <= backupAgeMax, "上次 %s，由 %s 备份",
-		"the last was at %s, by %s", formatMinute(last.Backup), last.Node)
-	if last.Backup.IsZero() {
+	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) })
+	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.LastBackup) <= backupAgeMax, "上次 %s，由 %s 备份",
+		"the last was at %s, by %s", formatMinute(last.LastBackup), last.Node)
+	if last.LastBackup.IsZero() {
 		c = c.missing("尚未备份", "none has been made yet")
 	}
 	return c.withAdvice("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup",

@@ -48,11 +48,11 @@ func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	})
 	hardware := slices.ContainsFunc(found, func(finding api.Finding) bool { return finding.ID == cryptoModuleID })
 	return api.Clause{
-		Number:   number,
-		Demand:   api.Wording{ZH: zh, EN: en},
-		State:    found[0].State,
-		Hardware: hardware,
-		Findings: found,
+		Number:      number,
+		Requirement: api.Wording{ZH: zh, EN: en},
+		State:       found[0].State,
+		Hardware:    hardware,
+		Findings:    found,
 	}
 }
 

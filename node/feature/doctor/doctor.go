@@ -120,15 +120,15 @@ func (d *Doctor) Vitals() api.Vitals {
 	m := machine{dir: d.Config.Data}
 	m.askKernel()
 	v := api.Vitals{
-		Node:        d.Config.Node,
-		Version:     d.Version,
-		Memory:      memoryInUse(system),
-		DiskUsed:    m.used,
-		DiskFree:    m.free,
-		Certificate: d.Expires(),
+		Node:              d.Config.Node,
+		Version:           d.Version,
+		Memory:            memoryInUse(system),
+		DiskUsed:          m.used,
+		DiskFree:          m.free,
+		CertificateExpiry: d.Expires(),
 	}
 	if backups := backup.History(d.Config.Data); len(backups) > 0 {
-		v.Backup = backups[0].At
+		v.LastBackup = backups[0].At
 	}
 	v.ClockTrusted = d.Clock.Trusted()
 	d.AddSensor(&v)

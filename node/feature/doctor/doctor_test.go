@@ -21,7 +21,7 @@ import (
 // sound is a site that is kept as well as this version allows.
 func sound() *facts {
 	now := time.Now()
-	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {Backup: now}}}
+	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {LastBackup: now}}}
 	f.machine = machine{
 		used:         1 << 30,
 		free:         1 << 40,
@@ -49,7 +49,7 @@ func sound() *facts {
 	}
 	f.Status.Parent, f.Status.History.Days, f.Status.Detection.Signatures = &api.ParentStatus{Connected: true}, 400, 1
 	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}},
-		[]api.InputStatus{{Count: 1}}
+		[]api.InputStatus{{SenderCount: 1}}
 	f.LearningScenarios, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}

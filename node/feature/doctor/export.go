@@ -86,7 +86,7 @@ func reportOf(c api.Compliance, standard, language string) report {
 				advice += f.Advice.In(language) + "\n"
 			}
 			part.Rows = append(part.Rows, []string{
-				c.Number, c.Demand.In(language), Verdict(c.State).In(language),
+				c.Number, c.Requirement.In(language), Verdict(c.State).In(language),
 				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(c.Findings[0].At),
 			})
 		}

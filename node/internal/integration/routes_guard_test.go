@@ -69,7 +69,7 @@ func (s *shelf) ask(ctx context.Context, method, target, body string, headers ..
 func (s *shelf) save(ctx context.Context, key, name string) string {
 	var answer struct{ ID, Code string }
 	if err := json.NewDecoder(s.ask(ctx, "POST", api.RouteSavedSearches, `{"expr":"*","name":"`+name+`"}`,
-		api.HeaderKey, key).Body).Decode(&answer); err != nil {
+		api.HeaderIdempotencyKey, key).Body).Decode(&answer); err != nil {
 		return err.Error()
 	}
 	return answer.ID + answer.Code

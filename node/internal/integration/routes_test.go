@@ -50,7 +50,7 @@ func (f *fake) Balance(context.Context) (api.Balances, error) {
 
 func (f *fake) Backup(_ context.Context, r api.BackupRequest) (api.Backup, error) {
 	f.last = r
-	return api.Backup{Note: r.To + "/1.backup"}, f.err
+	return api.Backup{ManifestPath: r.To + "/1.backup"}, f.err
 }
 
 func (f *fake) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {

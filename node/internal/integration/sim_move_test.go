@@ -446,7 +446,7 @@ func TestAProbeOfADepartment(t *testing.T) {
 		probe.on()
 		probe.detect(3)
 		s.settled()
-		city.shows("44010001", "as a probe", func(s api.TopologySite) bool { return s.Probe && s.Offset != nil })
+		city.shows("44010001", "as a probe", func(s api.TopologySite) bool { return s.Probe && s.ClockOffset != nil })
 		if _, err := probe.node.tree.Invite(s.t.Context(),
 			api.InviteRequest{Purpose: "node", TTL: time.Hour}); api.CodeOf(err) != api.CodeRefused {
 			s.t.Errorf("a probe invites: %v", err)

@@ -334,7 +334,7 @@ func TestAParentsPeopleComeInOnTheChildsTerms(t *testing.T) {
 			nil)
 		guest.call(api.CodeNotAllowed, "POST /users/1/reset", nil, nil)
 		// never a dependency
-		below.call(api.CodeConflict, "PATCH /users/1", api.UserChange{Stopped: new("the city does it now")}, nil)
+		below.call(api.CodeConflict, "PATCH /users/1", api.UserChange{DisabledReason: new("the city does it now")}, nil)
 		own.call("", "DELETE /admissions/"+delegation.ID, nil, nil)
 		guest.call(api.CodeLogin, "GET /users", nil, nil)
 	})

@@ -118,7 +118,7 @@ func TestAStateFromBeforeANewKeyComesBackIntoTheTree(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return made.Note
+			return made.ManifestPath
 		}
 		was := province.node.Cred.Root()
 		follows := func() {

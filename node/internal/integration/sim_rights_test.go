@@ -119,7 +119,7 @@ func TestStreamsSendNothingAfterARightIsLost(t *testing.T) {
 		},
 		{
 			name: "the account is disabled",
-			lose: func(r rightsScene) { r.changeUser(api.UserChange{Stopped: new("has left")}) },
+			lose: func(r rightsScene) { r.changeUser(api.UserChange{DisabledReason: new("has left")}) },
 		},
 		{name: "the account expires", lose: func(r rightsScene) {
 			r.changeUser(api.UserChange{Until: new(time.Now().Add(time.Minute))})
@@ -250,7 +250,7 @@ func slowRoutes(step <-chan struct{}) func(*api.Router) {
 				return &huma.StreamResponse{Body: func(ctx huma.Context) {
 					_, w := humago.Unwrap(ctx)
 					row := "masked\n"
-					if api.CallerOf(ctx.Context()).May(user.RightRaw) {
+					if api.CallerOf(ctx.Context()).HasRight(user.RightRaw) {
 						row = "secret\n"
 					}
 					api.Stream(w, "text/plain", func() error {

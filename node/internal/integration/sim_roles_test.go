@@ -69,7 +69,7 @@ func TestLoginsLocksPoliciesAndAccountsAreAuditedAtEveryNode(t *testing.T) {
 		security.call("",
 			"POST /policies", api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}, nil)
 		system.call("", "PATCH /users/3", api.UserChange{Roles: []user.Role{user.RoleAnalyst}}, nil)
-		system.call("", "PATCH /users/3", api.UserChange{Stopped: new("has left")}, nil)
+		system.call("", "PATCH /users/3", api.UserChange{DisabledReason: new("has left")}, nil)
 		for _, n := range []*simNode{n1, n2} {
 			s.until("the audit at "+n.cfg.Node, func() error {
 				return auditHas(n.auditOf("440106", time.Time{}), "user 3|user 3|logged in with password|",

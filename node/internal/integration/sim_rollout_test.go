@@ -49,7 +49,7 @@ func (n *simNode) seesBase(want string) {
 			}
 		}
 		for _, s := range st.Sites {
-			words = append(words, fmt.Sprintf("%s:%d", s.State, s.Holds))
+			words = append(words, fmt.Sprintf("%s:%d", s.State, s.VersionInForce))
 		}
 		return sameText(strings.Join(words, " "), want, err)
 	})
@@ -78,7 +78,7 @@ func TestARolloutOutlivesItsLeaderAndRestarts(t *testing.T) {
 		n1.seesBase("applied:1 applied:1 applied:1")
 
 		large := quietRule + noisyRule + strings.Repeat("# so that it travels as a blob\n", 10_000)
-		n1.rollOut(large, &api.RolloutPlan{Canaries: []string{"440106"}, Shares: []int{50}, Watch: 3 * time.Second})
+		n1.rollOut(large, &api.RolloutPlan{Canaries: []string{"440106"}, Shares: []int{50}, ObservationPeriod: 3 * time.Second})
 		sure(0, n1.actOnBase("pause"))
 		n1.seesBase("paused waiting:1 waiting:1 applied:2")
 		if got := county.node.tree.Blobs.Received(); got != uint64(len(large)) {
@@ -123,14 +123,14 @@ func TestANoisyRuleIsForeseenAndRolledBack(t *testing.T) {
 			DryRun:        true,
 		}))
 		run := check.Sites[1].DryRun
-		if run == nil || run.Before != 0 || len(run.Hits) != 1 || run.Hits[0].What != "sid 2 noisy" ||
+		if run == nil || run.Before != 0 || len(run.Hits) != 1 || run.Hits[0].RuleOrEntry != "sid 2 noisy" ||
 			check.Sites[2].State != "unknown" {
 			t.Fatalf("the dry run: %+v of %+v", run, check.Sites)
 		}
 		city.rollOut(quietRule+noisyRule, &api.RolloutPlan{
-			Canaries:  []string{"440106"},
-			Watch:     20 * time.Second,
-			OnFailure: "rollback",
+			Canaries:          []string{"440106"},
+			ObservationPeriod: 20 * time.Second,
+			OnFailure:         "rollback",
 		})
 		city.seesBase("running waiting:1 applied:2 unknown:1")
 		canary.replaySample()

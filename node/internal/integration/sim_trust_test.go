@@ -424,8 +424,8 @@ func TestASecondKeyWithinADay(t *testing.T) {
 			st, err2 := county.node.StatusSource().Status(t.Context())
 			const word = "fengsui site approve 440106"
 			if err = errors.Join(err, err2); err != nil || strings.Contains(sites[0].Reason, word) != want ||
-				strings.Contains(st.Keys, word) != want {
-				return fmt.Errorf("the parent says %q, the site %q, %w", sites[0].Reason, st.Keys, err)
+				strings.Contains(st.KeyProblem, word) != want {
+				return fmt.Errorf("the parent says %q, the site %q, %w", sites[0].Reason, st.KeyProblem, err)
 			}
 			return nil
 		}

@@ -58,9 +58,9 @@ func TestAnUpdateKeepsADisabledRuleDisabled(t *testing.T) {
 			return sure(city.node.updates().Service.Import(ctx, updates.UpdatePackage{Content: data}))[0]
 		}
 		plan := &api.RolloutPlan{
-			Canaries: []string{"440106"},
-			Watch:    2 * time.Second,
-			Limits:   map[string]float64{"cpu": 1e6},
+			Canaries:          []string{"440106"},
+			ObservationPeriod: 2 * time.Second,
+			Limits:            map[string]float64{"cpu": 1e6},
 		}
 		s.until("the county in the tree", func() error {
 			return city.node.updates().Service.Set(ctx, "et-open", updates.UpdateSettings{Rollout: plan}, false)

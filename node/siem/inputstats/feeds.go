@@ -81,7 +81,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 		})
 	}
 	for _, in := range w.Inputs() {
-		omitted += max(0, in.Count-len(in.Senders))
+		omitted += max(0, in.SenderCount-len(in.Senders))
 		input := api.Feed{
 			ID:    "input:" + in.Name,
 			Kind:  in.Type,
@@ -119,7 +119,7 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	f.Last = s.Last
 	// Unread counts the lines that could not be parsed, and Shed those that were dropped.
 	f.Total.Read = saturatingSub(s.Lines, s.Unread+s.Shed)
-	f.Total.Unread = s.Unread
+	f.Total.Unparsed = s.Unread
 	f.Total.Lost = s.Shed
 	for _, m := range s.Malformed {
 		m.Sample = "" // viewing raw data requires a different right
@@ -142,7 +142,7 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 // Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
 	list, more := w.currentFeeds()
-	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: sampleInterval, Feeds: []api.Feed{}, More: more}
+	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: sampleInterval, Feeds: []api.Feed{}, UnlistedSenders: more}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {
@@ -180,14 +180,14 @@ func (h history) evaluate(f *api.Feed) {
 
 func sampleDelta(a, b api.FeedSample) api.FeedSample {
 	return api.FeedSample{
-		At:     b.At,
-		Read:   saturatingSub(b.Read, a.Read),
-		Unread: saturatingSub(b.Unread, a.Unread),
-		Lost:   saturatingSub(b.Lost, a.Lost),
+		At:       b.At,
+		Read:     saturatingSub(b.Read, a.Read),
+		Unparsed: saturatingSub(b.Unparsed, a.Unparsed),
+		Lost:     saturatingSub(b.Lost, a.Lost),
 	}
 }
 
 // saturatingSub returns a-b, or zero if b is larger, because a reopened source restarts its counters.
 func saturatingSub(a, b uint64) uint64 { return a - min(a, b) }
 
-func sum(s api.FeedSample) uint64 { return s.Read + s.Unread + s.Lost }
+func sum(s api.FeedSample) uint64 { return s.Read + s.Unparsed + s.Lost }

@@ -73,8 +73,8 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 		page, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 100, Newest: newest})
 		got := sids(page.Alerts)
 		slices.Sort(got)
-		if err != nil || !slices.Equal(got, want) || page.Unread != 10 {
-			t.Errorf("newest first %v: %v, %d missing, %v; want %v and 10", newest, got, page.Unread, err, want)
+		if err != nil || !slices.Equal(got, want) || page.Unreadable != 10 {
+			t.Errorf("newest first %v: %v, %d missing, %v; want %v and 10", newest, got, page.Unreadable, err, want)
 		}
 	}
 	matched, err := r.Search(t.Context(), Query{}, func(*Found) {})

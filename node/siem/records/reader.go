@@ -187,7 +187,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 		return nil
 	})
-	page.Unread = w.unread
+	page.Unreadable = w.unread
 	if err == nil && !end && !f.Newest {
 		page.Next = w.cursor().String()
 	}
@@ -221,7 +221,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		}
 		return nil
 	})
-	page.Unread = w.unread
+	page.Unreadable = w.unread
 	if err == nil && !end {
 		page.Next = w.cursor().String()
 	}

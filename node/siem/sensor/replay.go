@@ -194,12 +194,12 @@ func (r *replay) status() api.Replay {
 func (r *replay) counters() api.Replay {
 	c := r.src.Counters()
 	return api.Replay{
-		Packets: c.Frames,
-		Bytes:   c.Bytes,
-		Flows:   r.work.pipe.Stats().Flows.Created,
-		Raised:  r.out.raised.Load(),
-		Alerts:  r.out.emitted.Load(),
-		CutOff:  c.Truncated > 0,
+		Packets:   c.Frames,
+		Bytes:     c.Bytes,
+		Flows:     r.work.pipe.Stats().Flows.Created,
+		Raised:    r.out.raised.Load(),
+		Alerts:    r.out.emitted.Load(),
+		Truncated: c.Truncated > 0,
 	}
 }
 

@@ -19,14 +19,14 @@ const (
 )
 
 // PutSource adds a capture interface, or replaces the settings of one.
-func (m *Manager) PutSource(ctx context.Context, c api.CollectChange) (api.Collected, error) {
+func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.CollectorItem, error) {
 	values := settingsWithName(c)
 	source, err := config.ParseInterface(values)
 	if err != nil {
-		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+		return api.CollectorItem{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	if len(c.Files) > 0 {
-		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "a capture source takes no files")
+		return api.CollectorItem{}, api.Problemf(api.CodeBadRequest, "", "a capture source takes no files")
 	}
 	err = m.change(ctx, func(current *state, s *stored) (string, error) {
 		if err := checkName(current.sources, kindSource, c.Name, source.Name, sourcesMax); err != nil {
@@ -45,18 +45,18 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectChange) (api.Colle
 }
 
 // PutInput adds a log input, or replaces the settings of one.
-func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collected, error) {
+func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.CollectorItem, error) {
 	values := settingsWithName(c)
 	for key, text := range c.Files {
 		if len(text) > fileBytesMax {
-			return api.Collected{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key,
+			return api.CollectorItem{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key,
 				fileBytesMax>>10)
 		}
 		values[key] = filesDir // placeholder for the file's path until validation is done
 	}
 	in, err := config.ParseInput(values, m.dir)
 	if err != nil {
-		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+		return api.CollectorItem{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	err = m.change(ctx, func(current *state, s *stored) (string, error) {
 		if err := checkName(current.inputs, kindInput, c.Name, in.Name, inputsMax); err != nil {
@@ -98,7 +98,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 }
 
 // settingsWithName copies the settings of a change. A replaced item keeps its name unless the settings give another.
-func settingsWithName(c api.CollectChange) config.Values {
+func settingsWithName(c api.CollectorChange) config.Values {
 	values := config.Values{}
 	if c.Name != "" {
 		values["name"] = c.Name
@@ -107,13 +107,13 @@ func settingsWithName(c api.CollectChange) config.Values {
 	return values
 }
 
-func findAPIItem(list []api.Collected, name string) api.Collected {
-	if i := slices.IndexFunc(list, func(c api.Collected) bool {
+func findAPIItem(list []api.CollectorItem, name string) api.CollectorItem {
+	if i := slices.IndexFunc(list, func(c api.CollectorItem) bool {
 		return c.Name == name && c.Origin == api.OriginAPI
 	}); i >= 0 {
 		return list[i]
 	}
-	return api.Collected{}
+	return api.CollectorItem{}
 }
 
 // checkChangeable returns an error unless the named item exists and was set through the API.

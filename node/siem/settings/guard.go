@@ -39,7 +39,7 @@ func remoteTypes() []string {
 }
 
 // checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
-func checkRemoteInput(current *state, c api.CollectChange, in config.Input) error {
+func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) error {
 	const operator = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
 		return api.Problemf(api.CodeNotAllowed, operator,

@@ -191,8 +191,8 @@ func (m *Manager) Settings() api.Settings {
 	current := m.current.Load()
 	out := api.Settings{
 		Node:           current.file.Node,
-		Sources:        []api.Collected{},
-		Inputs:         []api.Collected{},
+		Sources:        []api.CollectorItem{},
+		Inputs:         []api.CollectorItem{},
 		HomeNetworks:   current.homeNetworks(),
 		Evidence:       current.evidence(),
 		LogDirectories: append([]string{}, current.file.Console.LogDirectories...),

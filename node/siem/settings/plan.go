@@ -42,8 +42,8 @@ func (it item) same(other item) bool {
 	return it.kind == other.kind && it.fingerprint == other.fingerprint
 }
 
-func (it item) toAPI() api.Collected {
-	c := api.Collected{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
+func (it item) toAPI() api.CollectorItem {
+	c := api.CollectorItem{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
 	if it.disabledErr != nil {
 		c.State = "unused"
 		c.Error = it.disabledErr.Error()

@@ -81,12 +81,12 @@ func (b *bench) wants(code api.Code, err error) {
 }
 
 func (b *bench) source(name string, v config.Values) error {
-	_, err := b.PutSource(b.t.Context(), api.CollectChange{Name: name, CollectRequest: api.CollectRequest{Settings: v}})
+	_, err := b.PutSource(b.t.Context(), api.CollectorChange{Name: name, CollectRequest: api.CollectRequest{Settings: v}})
 	return err
 }
 
 func (b *bench) input(name string, operator bool, v config.Values) error {
-	_, err := b.PutInput(b.t.Context(), api.CollectChange{
+	_, err := b.PutInput(b.t.Context(), api.CollectorChange{
 		Name:           name,
 		Operator:       operator,
 		CollectRequest: api.CollectRequest{Settings: v},
@@ -191,7 +191,7 @@ func TestTheConsoleReadsOnlyLogs(t *testing.T) {
 func TestTokensAreStoredAndGoWithTheirInput(t *testing.T) {
 	b := newBench(t, t.TempDir(), "")
 	made, err := b.PutInput(t.Context(),
-		api.CollectChange{
+		api.CollectorChange{
 			CollectRequest: api.CollectRequest{
 				Settings: config.Values{"type": "http"},
 				Files:    map[string]string{"tokens_file": "\ufefft0ken web"},

@@ -33,7 +33,7 @@ func lastBackupName(history []api.Backup) string {
 	var last string
 	for _, b := range history {
 		// Note is the path of the backup's manifest.
-		last = max(last, filepath.Base(b.Note))
+		last = max(last, filepath.Base(b.ManifestPath))
 	}
 	return last
 }

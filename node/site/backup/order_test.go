@@ -22,7 +22,7 @@ func TestBackupsAfterTheClockIsSetBackStayWholeAndNewest(t *testing.T) {
 					<-time.After(24 * time.Hour)
 					made, err := k.Take(t.Context(), to)
 					check(t, err)
-					last = filepath.Base(made.Note)
+					last = filepath.Base(made.ManifestPath)
 				}
 				return last
 			}

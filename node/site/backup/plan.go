@@ -72,8 +72,8 @@ func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err er
 	if err != nil {
 		return api.Backup{}, err
 	}
-	made.Planned = dir == ""
-	if made.Planned {
+	made.Scheduled = dir == ""
+	if made.Scheduled {
 		m.lastErr.Store(nil)
 	}
 	return made, AddToHistory(m.Data, made)
@@ -92,7 +92,7 @@ func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []s
 		return api.Backup{}, nil, err
 	}
 	return api.Backup{
-		Note:             t.ManifestPath,
+		ManifestPath:     t.ManifestPath,
 		At:               t.At,
 		Index:            t.Index,
 		StateBytes:       t.State,
@@ -120,7 +120,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 		return made, err
 	}
 	// made.Note is the path of the manifest, which is sent last.
-	paths := []string{stateFileOf(made.Note)}
+	paths := []string{stateFileOf(made.ManifestPath)}
 	for _, d := range segments {
 		if err := m.Ensure(ctx, d); err != nil {
 			return made, err
@@ -132,7 +132,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	}
 	conn, err := m.Open(ctx)
 	if err == nil {
-		made.Note, made.Copied, err = send(ctx, conn, append(paths, made.Note))
+		made.ManifestPath, made.Copied, err = send(ctx, conn, append(paths, made.ManifestPath))
 	}
 	if err != nil {
 		return made, fmt.Errorf("upload the backup to %s: %w", parent, err)
@@ -144,7 +144,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 // other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
 // and when this node started.
 func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
-	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Planned })
+	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
 	switch {
 	case i >= 0 && history[i].Key != key, i < 0 && keyAtStart != key:
 		return true
@@ -170,7 +170,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		made, err := m.Take(ctx, "")
 		if err == nil {
 			retry.Reset()
-			m.Logger.Info("a backup was made", "note", made.Note, "new_segments", made.Copied,
+			m.Logger.Info("a backup was made", "note", made.ManifestPath, "new_segments", made.Copied,
 				"tried", made.UnverifiedReason == "")
 		} else if ctx.Err() == nil {
 			pause = retry.Next()

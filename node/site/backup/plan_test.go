@@ -117,14 +117,14 @@ func TestABadBackupPushesOutNoGoodOne(t *testing.T) {
 		runFor(t, k, time.Minute)
 		k.Site.State = func(io.Writer) (uint64, error) { return 0, nil }
 		runFor(t, k, time.Hour)
-		if names, _ := listManifests(dir); len(names) != 1 || names[0] != filepath.Base(History(k.Data)[0].Note) {
+		if names, _ := listManifests(dir); len(names) != 1 || names[0] != filepath.Base(History(k.Data)[0].ManifestPath) {
 			t.Errorf("kept: %v", names)
 		}
 	})
 }
 
 func TestANewKeyMakesABackupDue(t *testing.T) {
-	made := []api.Backup{{At: time.Now(), Key: "new"}, {At: time.Now(), Key: "old", Planned: true}}
+	made := []api.Backup{{At: time.Now(), Key: "new"}, {At: time.Now(), Key: "old", Scheduled: true}}
 	if isDue(24*time.Hour, made, "old", "old", time.Hour) || !isDue(24*time.Hour, made, "new", "new", 0) ||
 		!isDue(24*time.Hour, nil, "old", "new", 0) {
 		t.Error("only the key decides here")

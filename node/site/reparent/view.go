@@ -47,7 +47,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 			out.Link = "online"
 		}
 		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.IsReachable())
-		out.ClockOff = out.IsReachable() && time.Duration(s.GetOffset()).Abs() > OffsetMax
+		out.ClockSkewed = out.IsReachable() && time.Duration(s.GetOffset()).Abs() > OffsetMax
 		for _, c := range below[s.GetSite()] {
 			if !used[c.GetSite()] {
 				used[c.GetSite()] = true
@@ -73,7 +73,7 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 		ThirdParty:      thirdparty.IsPlatform(s),
 		Version:         s.GetVersion(),
 		Key:             hex.EncodeToString(s.GetKey()),
-		Offset:          (*time.Duration)(s.Offset),
+		ClockOffset:     (*time.Duration)(s.Offset),
 		Backlog:         s.GetBacklog(),
 		TopologyVersion: s.GetChart(),
 		Probe:           s.GetProbe(),
@@ -109,10 +109,10 @@ func ClocksOff(tree api.TopologySite) (text string, count int) {
 	const namedMax = 5
 	var named []string
 	for s := range tree.All() {
-		if s.ClockOff && s.Site != tree.Site {
+		if s.ClockSkewed && s.Site != tree.Site {
 			count++
 			if count <= namedMax {
-				named = append(named, fmt.Sprintf("%s by %v from %s", s.Site, s.Offset.Round(time.Second), s.Parent))
+				named = append(named, fmt.Sprintf("%s by %v from %s", s.Site, s.ClockOffset.Round(time.Second), s.Parent))
 			}
 		}
 	}
@@ -124,10 +124,10 @@ func ClocksOff(tree api.TopologySite) (text string, count int) {
 func ClockOffsets(tree api.TopologySite) map[identity.Site]time.Duration {
 	ahead := map[identity.Site]time.Duration{}
 	for s := range tree.All() {
-		if s.Offset == nil || s.Site == tree.Site {
+		if s.ClockOffset == nil || s.Site == tree.Site {
 			continue
 		}
-		if sum := ahead[identity.Site(s.Parent)] + *s.Offset; sum.Abs() > OffsetMax {
+		if sum := ahead[identity.Site(s.Parent)] + *s.ClockOffset; sum.Abs() > OffsetMax {
 			ahead[identity.Site(s.Site)] = sum
 		}
 	}

@@ -23,13 +23,13 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	st := t.Up.State()
 	leader, _ := t.Cluster.Leader()
 	out := &api.ParentStatus{
-		Site:      p.Site.String(),
-		Connected: st.Connected,
-		Holder:    leader,
-		Addr:      st.Addr,
-		Since:     st.Since,
-		Addrs:     p.Addrs,
-		Waits:     t.Up.waits(),
+		Site:           p.Site.String(),
+		Connected:      st.Connected,
+		Holder:         leader,
+		Addr:           st.Addr,
+		Since:          st.Since,
+		Addrs:          p.Addrs,
+		BlockedClasses: t.Up.waits(),
 	}
 	if st.Err != nil {
 		out.Error = st.Err.Error()

@@ -18,7 +18,7 @@ func BusinessSystems(ctx context.Context, c *api.Client, days int) ([]*appaudit.
 
 // BusinessGraph returns which accounts or roles read which resources in one system.
 func BusinessGraph(ctx context.Context, c *api.Client, site, name string, days int) (appaudit.Graph, error) {
-	return api.Get[appaudit.Graph](ctx, c, api.Fill(RouteBusinessSystem, name),
+	return api.Get[appaudit.Graph](ctx, c, api.FillRoute(RouteBusinessSystem, name),
 		url.Values{"days": {strconv.Itoa(days)}, "site": {site}})
 }
 

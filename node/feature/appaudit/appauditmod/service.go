@@ -157,7 +157,7 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 		return nil, err
 	}
 	seals := m.masking.Seals
-	if !api.CallerOf(ctx).May(user.RightRaw) {
+	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
 	return &trace.Tracer{
@@ -195,7 +195,7 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 // Evidence returns a signed package of a trace and its events. The package's digest is recorded in the audit log before
 // the package is returned.
 func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, error) {
-	if r.Unmasked && !api.CallerOf(ctx).May(user.RightRaw) {
+	if r.Unmasked && !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked evidence requires the permission %q, which none of your roles has", user.RightRaw)
 	}

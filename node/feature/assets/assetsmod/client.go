@@ -21,7 +21,7 @@ func Inventory(ctx context.Context, c *api.Client, f assets.Filter) (assets.List
 
 // AddressProfile returns the details of an address.
 func AddressProfile(ctx context.Context, c *api.Client, scope, ip string) (assets.Profile, error) {
-	return api.Get[assets.Profile](ctx, c, api.Fill(RouteAddress, ip), api.Values("scope", scope))
+	return api.Get[assets.Profile](ctx, c, api.FillRoute(RouteAddress, ip), api.Values("scope", scope))
 }
 
 // Claim registers a discovered machine in the directory.
@@ -31,7 +31,7 @@ func Claim(ctx context.Context, c *api.Client, a directory.Asset) (directory.Ass
 
 // ForgetMachine removes a machine until it is found again.
 func ForgetMachine(ctx context.Context, c *api.Client, ip string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteAddress, ip), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteAddress, ip), nil)
 }
 
 // Scans lists the scans.
@@ -46,7 +46,7 @@ func SaveScan(ctx context.Context, c *api.Client, s assets.Scan) (assets.Scan, e
 
 // RemoveScan ends a scan.
 func RemoveScan(ctx context.Context, c *api.Client, id string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteScans+"/{id}", id), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteScans+"/{id}", id), nil)
 }
 
 // Authorisations lists the scan authorisations on file.
@@ -61,5 +61,5 @@ func Authorise(ctx context.Context, c *api.Client, p scanpermit.Permit) (scanper
 
 // WithdrawAuthorisation withdraws a scan authorisation.
 func WithdrawAuthorisation(ctx context.Context, c *api.Client, id string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteAuthorisations+"/{id}", id), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteAuthorisations+"/{id}", id), nil)
 }

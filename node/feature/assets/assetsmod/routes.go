@@ -62,7 +62,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 		Summary: "Assets, registered or found, of this site and of those below",
 	},
 		func(ctx context.Context, service *assets.Service, in *assets.Filter) (assets.Listing, error) {
-			return service.Search(ctx, *in, api.CallerOf(ctx).May(user.RightAlerts))
+			return service.Search(ctx, *in, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
 	handleInventory(r, svc, api.Operation{
 		Method:  "GET",
@@ -76,7 +76,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 			if err != nil {
 				return assets.Profile{}, err
 			}
-			return service.Profile(ctx, in.Scope, a, api.CallerOf(ctx).May(user.RightAlerts))
+			return service.Profile(ctx, in.Scope, a, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
 	handleInventory(r, svc, api.Operation{
 		Method:  "POST",

@@ -26,5 +26,5 @@ func SaveTenant(ctx context.Context, c *api.Client, t cloud.Tenant) error {
 
 // RemoveTenant deletes a tenant.
 func RemoveTenant(ctx context.Context, c *api.Client, id string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteTenants+"/{id}", id), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteTenants+"/{id}", id), nil)
 }

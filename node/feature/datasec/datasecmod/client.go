@@ -33,13 +33,13 @@ func SaveDataSource(ctx context.Context, c *api.Client, s datasec.Source) error 
 
 // RemoveDataSource removes a data source and its findings.
 func RemoveDataSource(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteDataSource, name), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteDataSource, name), nil, nil)
 	return err
 }
 
 // ScanDataSource starts a scan of the named data source.
 func ScanDataSource(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodPost, api.Fill(RouteDataSearch, name), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodPost, api.FillRoute(RouteDataSearch, name), nil, nil)
 	return err
 }
 
@@ -52,7 +52,7 @@ func DataAssets(ctx context.Context, c *api.Client, f datasec.Filter) (datasec.L
 
 // DataAsset returns a data asset with its fields.
 func DataAsset(ctx context.Context, c *api.Client, id string) (datasec.Asset, error) {
-	return api.Get[datasec.Asset](ctx, c, api.Fill(RouteDataAsset, id), nil)
+	return api.Get[datasec.Asset](ctx, c, api.FillRoute(RouteDataAsset, id), nil)
 }
 
 // CorrectData corrects the class or grade of a data asset or field.
@@ -63,6 +63,6 @@ func CorrectData(ctx context.Context, c *api.Client, correction datasec.Correcti
 
 // WithdrawDataCorrection deletes a correction.
 func WithdrawDataCorrection(ctx context.Context, c *api.Client, id string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteDataCorrection, id), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteDataCorrection, id), nil, nil)
 	return err
 }

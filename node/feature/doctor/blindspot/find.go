@@ -265,8 +265,8 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 		return s, false
 	case in.Lines == 0:
 		s.Detail = wordingf("启动以来未收到日志", "no line has arrived since it started")
-	case in.Count > 0 && len(in.Silent) >= in.Count:
-		s.Detail = wordingf("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.Count)
+	case in.SenderCount > 0 && len(in.Silent) >= in.SenderCount:
+		s.Detail = wordingf("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.SenderCount)
 	default:
 		return s, false
 	}

@@ -129,7 +129,7 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 		}
 		fmt.Fprintf(r.Stdout, "%s (%s)\n", s.Title.In(r.lang), s.Number)
 		for _, clause := range s.Clauses {
-			r.printLine(clause.State, clause.Number, clause.Demand)
+			r.printLine(clause.State, clause.Number, clause.Requirement)
 			for _, f := range clause.Findings {
 				r.printLine("", "", f.Evidence)
 				r.printAdvice(f)

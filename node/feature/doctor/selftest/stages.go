@@ -253,7 +253,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 			api.StageFailed,
 			wordingf("与上级 %s 的链路正常，但上级未及时确认 %s",
 				"the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site,
-				errors.New(strings.Join(parent.Waits, "; "))),
+				errors.New(strings.Join(parent.BlockedClasses, "; "))),
 			wordingf("可能有积压：在两端查看 fengsui node status，或加大 --timeout",
 				"there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
 		}

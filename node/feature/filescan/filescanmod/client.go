@@ -21,7 +21,7 @@ func ListSamples(ctx context.Context, c *api.Client, f filescan.Filter) (filesca
 
 // GetSample returns the report for one file.
 func GetSample(ctx context.Context, c *api.Client, digest string) (filescan.File, error) {
-	return api.Get[filescan.File](ctx, c, api.Fill(RouteSample, digest), nil)
+	return api.Get[filescan.File](ctx, c, api.FillRoute(RouteSample, digest), nil)
 }
 
 // AnalyzeSample submits a file for analysis.

@@ -22,7 +22,7 @@ func SetHoneypot(ctx context.Context, c *api.Client, h honeypot.Honeypot) error 
 
 // RemoveHoneypot deletes a honeypot.
 func RemoveHoneypot(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteHoneypot, name), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteHoneypot, name), nil, nil)
 	return err
 }
 
@@ -34,7 +34,7 @@ func HoneypotConnections(ctx context.Context, c *api.Client, f honeypot.Filter) 
 
 // HoneypotConnection returns one connection with its transcript.
 func HoneypotConnection(ctx context.Context, c *api.Client, id string) (honeypot.Connection, error) {
-	return api.Get[honeypot.Connection](ctx, c, api.Fill(RouteHoneypotConnection, id), nil)
+	return api.Get[honeypot.Connection](ctx, c, api.FillRoute(RouteHoneypotConnection, id), nil)
 }
 
 // HoneypotReports lists the finished reports.
@@ -44,10 +44,10 @@ func HoneypotReports(ctx context.Context, c *api.Client) ([]honeypot.Report, err
 
 // HoneypotReport returns one report.
 func HoneypotReport(ctx context.Context, c *api.Client, id string) (honeypot.Report, error) {
-	return api.Get[honeypot.Report](ctx, c, api.Fill(RouteHoneypotReport, id), nil)
+	return api.Get[honeypot.Report](ctx, c, api.FillRoute(RouteHoneypotReport, id), nil)
 }
 
 // PrintHoneypotReport returns a report as a pdf or docx file.
 func PrintHoneypotReport(ctx context.Context, c *api.Client, id, format string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteHoneypotReport, id)+"/print", api.Values("format", format))
+	return c.File(ctx, api.FillRoute(RouteHoneypotReport, id)+"/print", api.Values("format", format))
 }

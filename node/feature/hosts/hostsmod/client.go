@@ -29,17 +29,17 @@ func Hosts(ctx context.Context, c *api.Client, filter hosts.Filter) (hosts.Page,
 
 // Host returns the details of one host.
 func Host(ctx context.Context, c *api.Client, host string) (hosts.Host, error) {
-	return api.Get[hosts.Host](ctx, c, api.Fill(routeHost, host), nil)
+	return api.Get[hosts.Host](ctx, c, api.FillRoute(routeHost, host), nil)
 }
 
 // IsolateHost isolates a host from its network.
 func IsolateHost(ctx context.Context, c *api.Client, host string, isolate HostIsolate) error {
-	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", isolate)
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/isolation", isolate)
 }
 
 // ReleaseHost ends a host's isolation.
 func ReleaseHost(ctx context.Context, c *api.Client, host string) error {
-	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHost, host)+"/isolation", nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHost, host)+"/isolation", nil)
 }
 
 // AcceptHostChanges accepts all currently known file changes of a host.
@@ -48,17 +48,17 @@ func AcceptHostChanges(ctx context.Context, c *api.Client, host string) error {
 	if err != nil {
 		return err
 	}
-	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/accept", HostAccept{h.Counted})
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/accept", HostAccept{h.Counted})
 }
 
 // RevokeHost revokes a host's enrolment.
 func RevokeHost(ctx context.Context, c *api.Client, host, reason string) error {
-	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/revoke", HostRevoke{reason})
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/revoke", HostRevoke{reason})
 }
 
 // RemoveHost deletes a revoked host.
 func RemoveHost(ctx context.Context, c *api.Client, host string) error {
-	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHost, host), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHost, host), nil)
 }
 
 // InviteHosts creates an enrolment token.
@@ -73,7 +73,7 @@ func HostInvitations(ctx context.Context, c *api.Client) ([]hosts.Invitation, er
 
 // UninviteHosts revokes an enrolment token.
 func UninviteHosts(ctx context.Context, c *api.Client, id string) error {
-	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostInvitations+"/{id}", id), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHostInvitations+"/{id}", id), nil)
 }
 
 // HostBaseline returns the current baseline checks.
@@ -98,15 +98,15 @@ func AnnounceHostUpdate(ctx context.Context, c *api.Client, announce HostAnnounc
 
 // PushHostUpdate starts the roll-out of an update.
 func PushHostUpdate(ctx context.Context, c *api.Client, id string, push HostPush) error {
-	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", push)
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHostUpdate, id)+"/push", push)
 }
 
 // HaltHostUpdate stops the roll-out of an update.
 func HaltHostUpdate(ctx context.Context, c *api.Client, id string) error {
-	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id)+"/push", nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHostUpdate, id)+"/push", nil)
 }
 
 // WithdrawHostUpdate removes an announced update.
 func WithdrawHostUpdate(ctx context.Context, c *api.Client, id string) error {
-	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.FillRoute(routeHostUpdate, id), nil)
 }

@@ -21,7 +21,7 @@ func SetDevice(ctx context.Context, c *api.Client, d response.Device) (response.
 
 // RemoveDevice deletes a device.
 func RemoveDevice(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteDevice, name), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteDevice, name), nil, nil)
 	return err
 }
 
@@ -32,17 +32,17 @@ func SubmitOrders(ctx context.Context, c *api.Client, r response.Request) ([]res
 
 // GetOrder returns one order.
 func GetOrder(ctx context.Context, c *api.Client, id string) (response.Order, error) {
-	return api.Get[response.Order](ctx, c, api.Fill(RouteOrder, id), nil)
+	return api.Get[response.Order](ctx, c, api.FillRoute(RouteOrder, id), nil)
 }
 
 // ApproveOrder approves an order.
 func ApproveOrder(ctx context.Context, c *api.Client, id string) (response.Order, error) {
-	return api.Post[response.Order](ctx, c, api.Fill(RouteOrder, id)+"/approve", nil)
+	return api.Post[response.Order](ctx, c, api.FillRoute(RouteOrder, id)+"/approve", nil)
 }
 
 // LiftOrder ends or withdraws an order.
 func LiftOrder(ctx context.Context, c *api.Client, id string, l response.Lifting) (response.Order, error) {
-	return api.Post[response.Order](ctx, c, api.Fill(RouteOrder, id)+"/lift", l)
+	return api.Post[response.Order](ctx, c, api.FillRoute(RouteOrder, id)+"/lift", l)
 }
 
 // Coverage returns the assets and home networks that an order for an address would cut off, or nil if there are none.

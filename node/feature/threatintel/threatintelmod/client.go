@@ -60,17 +60,17 @@ func SetIntelSource(ctx context.Context, c *api.Client, s threatintel.Source) er
 
 // RemoveIntelSource removes a source.
 func RemoveIntelSource(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteIntelSource, name), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteIntelSource, name), nil, nil)
 	return err
 }
 
 // UndoIntelSource reverts the last update of a source.
 func UndoIntelSource(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Post[struct{}](ctx, c, api.Fill(RouteIntelSource, name)+"/undo", nil)
+	_, err := api.Post[struct{}](ctx, c, api.FillRoute(RouteIntelSource, name)+"/undo", nil)
 	return err
 }
 
 // PullIntelSource fetches a feed immediately.
 func PullIntelSource(ctx context.Context, c *api.Client, name string) (threatintel.Update, error) {
-	return api.Post[threatintel.Update](ctx, c, api.Fill(RouteIntelSource, name)+"/pull", nil)
+	return api.Post[threatintel.Update](ctx, c, api.FillRoute(RouteIntelSource, name)+"/pull", nil)
 }

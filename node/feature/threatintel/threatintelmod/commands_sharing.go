@@ -195,7 +195,7 @@ func lessonShowCommand() command.Command {
 
     fengsui lesson show 440106-2026-0042`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				l, err := api.Get[sharing.LessonEntry](ctx, c, api.Fill(RouteLesson, f.Args[0]), nil)
+				l, err := api.Get[sharing.LessonEntry](ctx, c, api.FillRoute(RouteLesson, f.Args[0]), nil)
 				return command.Present(f, l, err, inteltext.For(f).Lesson)
 			}
 		})
@@ -240,7 +240,7 @@ func lessonRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteLesson, f.Args[0]), nil, nil)
+				_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteLesson, f.Args[0]), nil, nil)
 				return err
 			}
 		})

@@ -15,13 +15,13 @@ func Updates(ctx context.Context, c *api.Client) (updates.Updates, error) {
 
 // SetUpdateSource changes a source, or adds one.
 func SetUpdateSource(ctx context.Context, c *api.Client, name string, s updates.UpdateSettings) error {
-	_, err := api.Post[struct{}](ctx, c, api.Fill(RouteUpdateSource, name), s)
+	_, err := api.Post[struct{}](ctx, c, api.FillRoute(RouteUpdateSource, name), s)
 	return err
 }
 
 // RemoveUpdateSource deletes the settings of a source.
 func RemoveUpdateSource(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteUpdateSource, name), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteUpdateSource, name), nil, nil)
 	return err
 }
 
@@ -29,7 +29,7 @@ func RemoveUpdateSource(ctx context.Context, c *api.Client, name string) error {
 func PullUpdateSource(
 	ctx context.Context, c *api.Client, name string, p updates.UpdatePull,
 ) (updates.UpdateResult, error) {
-	return api.Post[updates.UpdateResult](ctx, c, api.Fill(RouteUpdateSource, name)+"/pull", p)
+	return api.Post[updates.UpdateResult](ctx, c, api.FillRoute(RouteUpdateSource, name)+"/pull", p)
 }
 
 // TrustUpdateKey lets a key sign offline packages.
@@ -40,7 +40,7 @@ func TrustUpdateKey(ctx context.Context, c *api.Client, k updates.UpdateKey) err
 
 // DistrustUpdateKey stops trusting a key to sign offline packages.
 func DistrustUpdateKey(ctx context.Context, c *api.Client, fingerprint string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteUpdateKeys+"/{fingerprint}", fingerprint),
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteUpdateKeys+"/{fingerprint}", fingerprint),
 		nil, nil)
 	return err
 }

@@ -23,7 +23,7 @@ func VulnerabilityTable(ctx context.Context, c *api.Client, f vulnmgmt.Filter, f
 
 // Vulnerability returns the details of one vulnerability.
 func Vulnerability(ctx context.Context, c *api.Client, id string) (vulnmgmt.Detail, error) {
-	return api.Get[vulnmgmt.Detail](ctx, c, api.Fill(RouteVulnerability, id), nil)
+	return api.Get[vulnmgmt.Detail](ctx, c, api.FillRoute(RouteVulnerability, id), nil)
 }
 
 // ImportVulnerabilities imports a scanner's report.
@@ -43,12 +43,12 @@ func TicketVulnerabilities(ctx context.Context, c *api.Client, o vulnmgmt.Order)
 
 // DecideVulnerability records a verdict on a vulnerability.
 func DecideVulnerability(ctx context.Context, c *api.Client, id string, v vulnmgmt.Verdict) (vulnmgmt.Row, error) {
-	return api.Post[vulnmgmt.Row](ctx, c, api.Fill(RouteVulnerability+"/decision", id), v)
+	return api.Post[vulnmgmt.Row](ctx, c, api.FillRoute(RouteVulnerability+"/decision", id), v)
 }
 
 // RetestVulnerability rescans the port of a vulnerability.
 func RetestVulnerability(ctx context.Context, c *api.Client, id string) (vulnmgmt.Row, error) {
-	return api.Post[vulnmgmt.Row](ctx, c, api.Fill(RouteVulnerability+"/retest", id), nil)
+	return api.Post[vulnmgmt.Row](ctx, c, api.FillRoute(RouteVulnerability+"/retest", id), nil)
 }
 
 // Posture returns the security posture score of a scope.
@@ -91,7 +91,7 @@ func SaveRisk(ctx context.Context, c *api.Client, e posture.Entry) (posture.Rate
 
 // RemoveRisk deletes a recorded risk.
 func RemoveRisk(ctx context.Context, c *api.Client, id string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteRisk+"/entries/{id}", id), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteRisk+"/entries/{id}", id), nil)
 }
 
 // RiskReport returns the assessment as PDF or DOCX.

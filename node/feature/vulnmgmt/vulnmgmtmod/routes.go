@@ -69,7 +69,7 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "A vulnerability, and what each tool says of it",
 	},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
-			return vulns.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
+			return vulns.Show(in.ID, api.CallerOf(ctx).HasRight(user.RightRaw))
 		})
 	handleRisk(r, api.Operation{
 		Method:      "POST",

@@ -23,12 +23,12 @@ func Websites(ctx context.Context, c *api.Client, f website.Filter) (website.Ove
 
 // Website returns one website. owner may be empty.
 func Website(ctx context.Context, c *api.Client, owner, id string) (website.Row, error) {
-	return api.Get[website.Row](ctx, c, api.Fill(RouteWebsite, id), url.Values{"owner": {owner}})
+	return api.Get[website.Row](ctx, c, api.FillRoute(RouteWebsite, id), url.Values{"owner": {owner}})
 }
 
 // WebsiteEvidence returns the evidence that a probe site has stored.
 func WebsiteEvidence(ctx context.Context, c *api.Client, site, id string) (website.Evidence, error) {
-	return api.Get[website.Evidence](ctx, c, api.Fill(RouteWebsiteEvidence, site, id), nil)
+	return api.Get[website.Evidence](ctx, c, api.FillRoute(RouteWebsiteEvidence, site, id), nil)
 }
 
 // SaveWebsites adds or updates websites.
@@ -39,19 +39,19 @@ func SaveWebsites(ctx context.Context, c *api.Client, entries ...website.Entry) 
 
 // RemoveWebsite stops monitoring a website.
 func RemoveWebsite(ctx context.Context, c *api.Client, id string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteWebsite, id), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteWebsite, id), nil, nil)
 	return err
 }
 
 // CheckWebsite makes every probe site check a website immediately.
 func CheckWebsite(ctx context.Context, c *api.Client, id string) error {
-	_, err := api.Post[struct{}](ctx, c, api.Fill(RouteWebsite, id)+"/check", nil)
+	_, err := api.Post[struct{}](ctx, c, api.FillRoute(RouteWebsite, id)+"/check", nil)
 	return err
 }
 
 // AcceptWebsite marks findings as harmless.
 func AcceptWebsite(ctx context.Context, c *api.Client, id string, findings []string) error {
-	_, err := api.Post[struct{}](ctx, c, api.Fill(RouteWebsite, id)+"/accept", WebsiteAcceptance{findings})
+	_, err := api.Post[struct{}](ctx, c, api.FillRoute(RouteWebsite, id)+"/accept", WebsiteAcceptance{findings})
 	return err
 }
 

@@ -20,11 +20,11 @@ func Interfaces(ctx context.Context, c *api.Client) ([]api.NetworkInterface, err
 
 // PutCollected replaces the source or input of that name, or adds one when the name is empty. route is RouteSources or
 // RouteInputs.
-func PutCollected(ctx context.Context, c *api.Client, route, name string, r api.CollectRequest) (api.Collected, error) {
+func PutCollected(ctx context.Context, c *api.Client, route, name string, r api.CollectRequest) (api.CollectorItem, error) {
 	if name == "" {
-		return api.Post[api.Collected](ctx, c, route, r)
+		return api.Post[api.CollectorItem](ctx, c, route, r)
 	}
-	return api.Call[api.Collected](ctx, c, http.MethodPut, route+"/"+url.PathEscape(name), nil, r)
+	return api.Call[api.CollectorItem](ctx, c, http.MethodPut, route+"/"+url.PathEscape(name), nil, r)
 }
 
 // RemoveCollected removes a source or an input. route is RouteSources or RouteInputs.

@@ -19,7 +19,7 @@ type collectionKind struct {
 	commandName, route string
 	firstArgKey        string // the key that the first argument of add sets
 	unit               string
-	list               func(api.Settings) []api.Collected
+	list               func(api.Settings) []api.CollectorItem
 }
 
 func collectCommands() []command.Command {
@@ -28,14 +28,14 @@ func collectCommands() []command.Command {
 		RouteSources,
 		"interface",
 		"packets",
-		func(s api.Settings) []api.Collected { return s.Sources },
+		func(s api.Settings) []api.CollectorItem { return s.Sources },
 	}
 	inputs := collectionKind{
 		"input",
 		RouteInputs,
 		"type",
 		"lines",
-		func(s api.Settings) []api.Collected { return s.Inputs },
+		func(s api.Settings) []api.CollectorItem { return s.Inputs },
 	}
 	const persistenceNote = "It takes effect at once and is kept over a restart."
 	return []command.Command{
@@ -156,9 +156,9 @@ func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Clie
 	return k.table(f, k.list(s)...)
 }
 
-func (k collectionKind) table(f *command.Flags, list ...api.Collected) error {
+func (k collectionKind) table(f *command.Flags, list ...api.CollectorItem) error {
 	return command.PrintAll(f, list, []string{"name", "set by", "state", k.unit + ">", "settings"},
-		func(c api.Collected) []any {
+		func(c api.CollectorItem) []any {
 			var settings []string
 			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
 				value := fmt.Sprint(c.Settings[key])
@@ -188,7 +188,7 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 	if err != nil {
 		return err
 	}
-	var found *api.Collected
+	var found *api.CollectorItem
 	// if it comes from the configuration file, the node explains why it cannot be changed
 	for _, one := range k.list(s) {
 		if one.Name == f.Args[0] {

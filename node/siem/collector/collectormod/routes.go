@@ -169,12 +169,12 @@ func collectRoutes(
 	router *api.Router,
 	settings settingsPort,
 	tag, path, idSuffix, noun string,
-	put func(settingsPort, context.Context, api.CollectChange) (api.Collected, error),
+	put func(settingsPort, context.Context, api.CollectorChange) (api.CollectorItem, error),
 	remove func(settingsPort, context.Context, string) error,
 ) {
 	const text = "It takes effect at once and is kept over a restart. What cannot be opened is refused, and nothing changes."
-	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.Collected, error) {
-		out, err := put(settings, ctx, api.CollectChange{
+	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
+		out, err := put(settings, ctx, api.CollectorChange{
 			Name:           name,
 			Operator:       api.CallerOf(ctx).Local(),
 			CollectRequest: r,
@@ -194,7 +194,7 @@ func collectRoutes(
 		Summary:     "Add " + noun,
 		Description: text,
 	},
-		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.Collected, error) {
+		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.CollectorItem, error) {
 			return save(ctx, "add-"+idSuffix, "", in.Body)
 		})
 	type change struct {
@@ -209,7 +209,7 @@ func collectRoutes(
 		Summary:     "Replace the settings of " + noun,
 		Description: text,
 	},
-		func(ctx context.Context, in *change) (api.Collected, error) {
+		func(ctx context.Context, in *change) (api.CollectorItem, error) {
 			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
 		})
 	api.Handle(router, tag, api.Operation{

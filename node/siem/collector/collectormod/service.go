@@ -143,12 +143,12 @@ func (m *Module) InputsStatus() []api.InputStatus {
 	out := []api.InputStatus{}
 	for _, in := range m.svc.Status() {
 		s := api.InputStatus{
-			Name:    in.Name,
-			Type:    in.Kind,
-			State:   in.State,
-			Listens: in.At,
-			Count:   len(in.Senders),
-			Senders: []api.SenderStatus{},
+			Name:        in.Name,
+			Type:        in.Kind,
+			State:       in.State,
+			Listens:     in.At,
+			SenderCount: len(in.Senders),
+			Senders:     []api.SenderStatus{},
 		}
 		if in.Err != nil {
 			s.Error = in.Err.Error()
@@ -171,7 +171,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Bytes = s.Bytes + from.Bytes
 			s.Shed = s.Shed + from.Shed
 			s.Cut = s.Cut + from.Cut
-			s.Unread = s.Unread + from.Unread
+			s.Unparsed = s.Unparsed + from.Unread
 			one := api.SenderStatus{
 				Name:   from.Name,
 				Lines:  from.Lines,
@@ -226,7 +226,7 @@ func (m *Module) registerInputMetrics() {
 		{
 			"fengsui_log_unread_total",
 			"Logs of an input that no mapping pack knew.",
-			func(s api.InputStatus) uint64 { return s.Unread },
+			func(s api.InputStatus) uint64 { return s.Unparsed },
 		},
 	} {
 		m.AddFamily(telemetry.Family{

@@ -14,7 +14,7 @@ func Builtin(ctx context.Context, c *api.Client, selector string) (api.Builtin, 
 
 // BuiltinDetection returns one built-in detection.
 func BuiltinDetection(ctx context.Context, c *api.Client, id string) (api.BuiltinDetection, error) {
-	return api.Get[api.BuiltinDetection](ctx, c, api.Fill(RouteBuiltinDetection, id), nil)
+	return api.Get[api.BuiltinDetection](ctx, c, api.FillRoute(RouteBuiltinDetection, id), nil)
 }
 
 // SwitchBuiltin turns built-in detections on or off, and returns their new state.

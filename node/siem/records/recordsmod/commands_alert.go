@@ -93,7 +93,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
 		shown = shown + len(page.Alerts)
-		unread = unread + page.Unread
+		unread = unread + page.Unreadable
 		filter.After = page.Next
 	}
 	for _, w := range alertWarnings(ctx, c, filter.Expr) {
@@ -153,7 +153,7 @@ func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.War
 	defer cancel()
 	return records.Expand(expr).Warnings(func(name string) bool {
 		page, err := c.Alerts(ctx, api.AlertFilter{Expr: logsql.HasField(name), Limit: 1, Newest: true})
-		return err == nil && len(page.Alerts) == 0 && page.Unread == 0
+		return err == nil && len(page.Alerts) == 0 && page.Unreadable == 0
 	})
 }
 

@@ -38,12 +38,12 @@ func ListDeferred(ctx context.Context, c *api.Client) ([]DeferredQuery, error) {
 
 // GetDeferred returns a deferred query with its results so far.
 func GetDeferred(ctx context.Context, c *api.Client, id string) (DeferredQuery, error) {
-	return api.Get[DeferredQuery](ctx, c, api.Fill(RouteDeferredQuery, id), nil)
+	return api.Get[DeferredQuery](ctx, c, api.FillRoute(RouteDeferredQuery, id), nil)
 }
 
 // CancelDeferred cancels a deferred query and deletes its results.
 func CancelDeferred(ctx context.Context, c *api.Client, id string) error {
-	_, err := api.Call[struct{}](ctx, c, "DELETE", api.Fill(RouteDeferredQuery, id), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, "DELETE", api.FillRoute(RouteDeferredQuery, id), nil, nil)
 	return err
 }
 
@@ -59,6 +59,6 @@ func SaveSearch(ctx context.Context, c *api.Client, s SavedSearch) (SavedSearch,
 
 // ForgetSearch deletes a saved search.
 func ForgetSearch(ctx context.Context, c *api.Client, id string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(api.RouteSavedSearch, id), nil, nil)
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(api.RouteSavedSearch, id), nil, nil)
 	return err
 }

@@ -34,7 +34,7 @@ func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryReq
 
 // hiddenFields lists the fields that a caller may neither read nor query.
 func hiddenFields(c *api.Caller) []string {
-	if c.May(user.RightRaw) {
+	if c.HasRight(user.RightRaw) {
 		return nil
 	}
 	return privacy.RawFields()
@@ -99,7 +99,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	switch {
 	case r.Count || r.Top != "" || r.Step > 0:
 		return nil, api.Problemf(api.CodeBadRequest, "", "only rows can be exported to a file, not counts")
-	case r.Clear && !api.CallerOf(ctx).May(user.RightRaw):
+	case r.Clear && !api.CallerOf(ctx).HasRight(user.RightRaw):
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked events require the permission %q, which none of your roles has", user.RightRaw)
 	}
@@ -140,7 +140,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		return m.writeAlerts(ctx, out, r, page)
 	}
 	seals := m.masking.Seals
-	if !api.CallerOf(ctx).May(user.RightRaw) {
+	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
 	parsed, err := logsql.Parse(logsql.Expand(r.Expr).Text, time.Now(), nil)

@@ -180,7 +180,7 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 			command.FormatTime(r.First), command.FormatTime(r.Last))
 	}
 	command.PrintBlindSpots(e.Stderr, r.Hints, e.Lang())
-	if r.CutOff {
+	if r.Truncated {
 		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(r.Path))
 	}
 	if r.State != "done" {

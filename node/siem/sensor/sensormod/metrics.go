@@ -10,20 +10,20 @@ import (
 func (m *Module) LoadStatus() api.LoadStatus {
 	st, shed := m.Service.Load()
 	return api.LoadStatus{
-		Level:            st.Level,
-		CPU:              st.CPU,
-		CPULimit:         st.CPULimit,
-		Memory:           st.Memory,
-		MemoryLimit:      st.MemLimit,
-		Upward:           st.Upward,
-		Waited:           st.Waited,
-		CutBytes:         shed.CutBytes,
-		Flows:            shed.Flows,
-		FlowBytes:        shed.FlowBytes,
-		TrafficMemory:    shed.Budget.Total(),
-		TrafficMemoryMax: shed.Budget.Most,
-		Evictions:        shed.Budget.Times,
-		EvictedBytes:     shed.Budget.Bytes,
+		Level:             st.Level,
+		CPU:               st.CPU,
+		CPULimit:          st.CPULimit,
+		Memory:            st.Memory,
+		MemoryLimit:       st.MemLimit,
+		UploadedBytes:     st.Upward,
+		UploadWaitSeconds: st.Waited,
+		ShedPayloadBytes:  shed.CutBytes,
+		ShedFlows:         shed.Flows,
+		ShedFlowBytes:     shed.FlowBytes,
+		TrafficMemory:     shed.Budget.Total(),
+		TrafficMemoryMax:  shed.Budget.Most,
+		Evictions:         shed.Budget.Times,
+		EvictedBytes:      shed.Budget.Bytes,
 	}
 }
 
@@ -44,15 +44,15 @@ func (m *Module) registerLoadMetrics() {
 	addMetric(telemetry.Gauge, "fengsui_memory_percent", "Share of the machine's memory this process holds.",
 		func(l api.LoadStatus) float64 { return l.Memory })
 	addMetric(telemetry.Counter, "fengsui_upward_bytes_total", "Bytes of records sent to the parent site.",
-		func(l api.LoadStatus) float64 { return float64(l.Upward) })
+		func(l api.LoadStatus) float64 { return float64(l.UploadedBytes) })
 	addMetric(telemetry.Counter, "fengsui_upward_waited_seconds_total", "Time records waited for their turn upward.",
-		func(l api.LoadStatus) float64 { return l.Waited })
+		func(l api.LoadStatus) float64 { return l.UploadWaitSeconds })
 	addMetric(telemetry.Counter, "fengsui_shed_payload_bytes_total", "Payload not inspected because of load.",
-		func(l api.LoadStatus) float64 { return float64(l.CutBytes) })
+		func(l api.LoadStatus) float64 { return float64(l.ShedPayloadBytes) })
 	addMetric(telemetry.Counter, "fengsui_shed_flows_total", "Flows let go because of load.",
-		func(l api.LoadStatus) float64 { return float64(l.Flows) })
+		func(l api.LoadStatus) float64 { return float64(l.ShedFlows) })
 	addMetric(telemetry.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.",
-		func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
+		func(l api.LoadStatus) float64 { return float64(l.ShedFlowBytes) })
 	addMetric(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.",
 		func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
 	addMetric(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes",

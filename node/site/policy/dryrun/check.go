@@ -75,7 +75,7 @@ func (ru *Runner) Check(draft string) []api.RuleMistake {
 		m := api.RuleMistake{Keyword: r.Keyword, Reason: r.Reason}
 		m.Line, m.Column = draftPosition(draft, r.Column-1)
 		if r.Reason == signature.NotSupported {
-			m.Instead = config.Nearest(r.Keyword, slices.Sorted(slices.Values(signature.Keywords())))
+			m.Suggestion = config.Nearest(r.Keyword, slices.Sorted(slices.Values(signature.Keywords())))
 		}
 		list = append(list, m)
 	}

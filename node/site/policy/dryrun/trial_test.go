@@ -18,7 +18,7 @@ func header(content string) string {
 
 func TestAMistakeIsPlacedInTheDraft(t *testing.T) {
 	if got := new(Runner).Check(misspelt); len(got) != 1 || got[0].Line != 4 || got[0].Column != 13 ||
-		got[0].Instead != "within" {
+		got[0].Suggestion != "within" {
 		t.Errorf("%+v", got)
 	}
 }

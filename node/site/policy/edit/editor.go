@@ -97,7 +97,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
 	// Leaves lists the sites that would lose the document; the check and issuing report errors in the request's terms
-	out.Leaves, _ = e.Rollouts.DroppedSites(ctx, r)
+	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}

@@ -13,12 +13,12 @@ func PolicyChanges(
 	ctx context.Context, c *api.Client, issuer, kind, name string, from, to uint64,
 ) (api.PolicyChanges, error) {
 	v := api.Values("issuer", issuer, "from", strconv.FormatUint(from, 10), "to", strconv.FormatUint(to, 10))
-	return api.Get[api.PolicyChanges](ctx, c, api.Fill(RoutePolicyChanges, kind, name), v)
+	return api.Get[api.PolicyChanges](ctx, c, api.FillRoute(RoutePolicyChanges, kind, name), v)
 }
 
 // RollbackPolicy reissues the earlier content of one of the site's own policies as its next version.
 func RollbackPolicy(ctx context.Context, c *api.Client, kind, name string, r api.RollbackRequest) (api.Policy, error) {
-	return api.Post[api.Policy](ctx, c, api.Fill(RoutePolicyRollback, kind, name), r)
+	return api.Post[api.Policy](ctx, c, api.FillRoute(RoutePolicyRollback, kind, name), r)
 }
 
 // Overrides lists the overrides that are in force at the site.
@@ -43,7 +43,7 @@ func CheckPolicy(ctx context.Context, c *api.Client, r api.PolicyCheckRequest) (
 
 // ActOnPolicy performs an action on a policy. verb is pause, resume, withdraw, hold or release.
 func ActOnPolicy(ctx context.Context, c *api.Client, verb, kind, name string, act api.PolicyAct) (api.Policy, error) {
-	return api.Post[api.Policy](ctx, c, api.Fill(api.RoutePolicy, kind, name)+"/"+verb, act)
+	return api.Post[api.Policy](ctx, c, api.FillRoute(api.RoutePolicy, kind, name)+"/"+verb, act)
 }
 
 // PolicyDrift compares the policies that nodes are running with those that were issued.

@@ -69,7 +69,7 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	plan := &api.RolloutPlan{Limits: map[string]float64{}}
 	f.Var((*command.List)(&plan.Canaries), "canary", "site or label that gets it first")
-	f.DurationVar(&plan.Watch, "watch", 0, "for how long each wave has to stay healthy")
+	f.DurationVar(&plan.ObservationPeriod, "watch", 0, "for how long each wave has to stay healthy")
 	f.Alias("observe", "watch")
 	f.StringVar(&plan.OnFailure, "on-failure", "", "pause or rollback")
 	f.Func("share", "per cent of the sites", func(s string) error {

@@ -161,7 +161,7 @@ func (mgr *Manager) dryRun(
 	for name, pair := range counts {
 		out.Before = out.Before + pair[0]
 		out.After = out.After + pair[1]
-		out.Hits = append(out.Hits, api.DryRunHit{What: name, Before: pair[0], After: pair[1]})
+		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[0], After: pair[1]})
 	}
 	out.Hits = MostChanged(out.Hits)
 	// Extrapolate the draft's hits from the sampled packets to all packets, and to a whole day.
@@ -194,10 +194,10 @@ func attributeToExisting(before, after []string) {
 func MostChanged(hits []api.DryRunHit) (list []api.DryRunHit) {
 	sums := map[string]api.DryRunHit{}
 	for _, h := range hits {
-		sums[h.What] = api.DryRunHit{
-			What:   h.What,
-			Before: sums[h.What].Before + h.Before,
-			After:  sums[h.What].After + h.After,
+		sums[h.RuleOrEntry] = api.DryRunHit{
+			RuleOrEntry: h.RuleOrEntry,
+			Before:      sums[h.RuleOrEntry].Before + h.Before,
+			After:       sums[h.RuleOrEntry].After + h.After,
 		}
 	}
 	change := func(h api.DryRunHit) uint64 { return max(h.Before, h.After) - min(h.Before, h.After) }
@@ -207,7 +207,7 @@ func MostChanged(hits []api.DryRunHit) (list []api.DryRunHit) {
 		}
 	}
 	slices.SortFunc(list, func(a, b api.DryRunHit) int {
-		return cmp.Or(cmp.Compare(change(b), change(a)), strings.Compare(a.What, b.What))
+		return cmp.Or(cmp.Compare(change(b), change(a)), strings.Compare(a.RuleOrEntry, b.RuleOrEntry))
 	})
 	return list[:min(len(list), maxHitsListed)]
 }

@@ -229,7 +229,7 @@ func (svc *Service) planWaves(
 	plan := &wire.Rollout{
 		// The low bit keeps the ID from being zero.
 		Id:       rand.Uint64() | 1,
-		Watch:    int64(cmp.Or(r.Watch, defaultWatchPeriod)),
+		Watch:    int64(cmp.Or(r.ObservationPeriod, defaultWatchPeriod)),
 		RollBack: r.OnFailure == "rollback",
 		Limits:   defaultLimits(),
 	}

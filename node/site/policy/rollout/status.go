@@ -300,9 +300,9 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			continue
 		}
 		// Holds is the version in force at the site.
-		out.Holds = max(out.Holds, s.InForce)
+		out.VersionInForce = max(out.VersionInForce, s.InForce)
 		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
-			out.Holds = max(out.Holds, s.Version)
+			out.VersionInForce = max(out.VersionInForce, s.Version)
 		}
 		switch {
 		case s.Version != version || !slices.Contains(order, s.State):
@@ -321,8 +321,8 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	}
 	out.At = out.Received
 	if worst != nil {
-		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At),
-			cmp.Or(worst.InForce, out.Holds)
+		out.State, out.Reason, out.At, out.VersionInForce = stateName(worst.State), worst.Reason, timeOf(worst.At),
+			cmp.Or(worst.InForce, out.VersionInForce)
 		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
 			return n.Alive && !reported[n.Name]
 		})
@@ -375,12 +375,12 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	terms := issue.TermsOf(rolledOut.Newest())
 	progress := rolledOut.Current()
 	out := &api.Rollout{
-		Version:   rolledOut.Newest().Version,
-		Base:      terms.Base,
-		State:     "running",
-		Watch:     time.Duration(terms.Rollout.Watch),
-		OnFailure: "pause",
-		Gate:      readingsOf(progress.Readings),
+		Version:           rolledOut.Newest().Version,
+		Base:              terms.Base,
+		State:             "running",
+		ObservationPeriod: time.Duration(terms.Rollout.Watch),
+		OnFailure:         "pause",
+		Gate:              readingsOf(progress.Readings),
 	}
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"

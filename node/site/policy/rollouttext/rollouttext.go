@@ -106,7 +106,7 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	}
 	t := terminal.NewTable("site", "wave>", "runs>", "state", "since", "health", "reason…")
 	for _, site := range s.Sites {
-		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.FormatTime(site.At),
+		t.Row(site.Site, orDash(site.Wave), orDash(site.VersionInForce), command.Word(site.State), command.FormatTime(site.At),
 			command.Word(site.Health), reason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
@@ -156,8 +156,8 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	if d.Shrinks {
 		fmt.Fprintln(w, printer.T("it shrinks by half or more"))
 	}
-	if len(d.Leaves) > 0 {
-		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(d.Leaves, " ")))
+	if len(d.DroppedSites) > 0 {
+		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(d.DroppedSites, " ")))
 	}
 	header := []string{"site", "wave>", "verdict", "cost>"}
 	if dryRun {
@@ -183,7 +183,7 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	fmt.Fprintln(w)
 	t = terminal.NewTable("now>", "then>", "changes most…")
 	for _, h := range reconciler.MostChanged(hits) {
-		t.Row(h.Before, h.After, h.What)
+		t.Row(h.Before, h.After, h.RuleOrEntry)
 	}
 	return t.Print(w)
 }

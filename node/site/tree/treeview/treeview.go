@@ -71,7 +71,7 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
 	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.Offset), s.Backlog, alerts, s.Version,
+	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts, s.Version,
 		formatNodes(p.tr, s),
 		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs),
 		terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
@@ -88,7 +88,7 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 // offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld &&
+	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockSkewed && !s.TooOld &&
 		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
 	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
 		(s.Place == nil || s.Place.NotMoving() && s.Role == topology.Parent)
@@ -130,7 +130,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 		}
 	}
 	addIf(s.TooOld, "too old: upgrade it, its alerts wait there")
-	addIf(s.ClockOff, "clock is off")
+	addIf(s.ClockSkewed, "clock is off")
 	addIf(s.Probe, "probe")
 	addIf(s.ThirdParty, "third-party")
 	if p := s.Place; p != nil {

@@ -27,7 +27,7 @@ func TestAProvinceFitsAScreen(t *testing.T) {
 		city.Children = append(city.Children, site(440101+100*(i%21)+i/21))
 	}
 	root.Children[0].Children[1].Link = "offline"
-	root.Children[1].Children[2].ClockOff = true
+	root.Children[1].Children[2].ClockSkewed = true
 	root.Children[3].Children[0].Health = api.SiteHealth{State: api.SiteUnknown}
 	root.Children[3].Children[1].Health = api.SiteHealth{
 		State:    api.SiteStuck,

@@ -25,22 +25,22 @@ func OpenCase(ctx context.Context, c *api.Client, o cases.Opening) (cases.View, 
 
 // Case returns the current state of a case.
 func Case(ctx context.Context, c *api.Client, number string) (cases.View, error) {
-	return api.Get[cases.View](ctx, c, api.Fill(RouteCase, number), nil)
+	return api.Get[cases.View](ctx, c, api.FillRoute(RouteCase, number), nil)
 }
 
 // EnterCase records an event in a case.
 func EnterCase(ctx context.Context, c *api.Client, number string, e cases.Entry) (cases.View, error) {
-	return api.Post[cases.View](ctx, c, api.Fill(RouteCaseEvents, number), e)
+	return api.Post[cases.View](ctx, c, api.FillRoute(RouteCaseEvents, number), e)
 }
 
 // EditCaseForm changes fields of a case's draft form.
 func EditCaseForm(ctx context.Context, c *api.Client, number, form string, e cases.Edit) (cases.View, error) {
-	return api.Call[cases.View](ctx, c, http.MethodPatch, api.Fill(RouteCaseForm, number, form), nil, e)
+	return api.Call[cases.View](ctx, c, http.MethodPatch, api.FillRoute(RouteCaseForm, number, form), nil, e)
 }
 
 // AddCaseFile attaches evidence or proof to a case.
 func AddCaseFile(ctx context.Context, c *api.Client, number string, u cases.Upload) (cases.View, error) {
-	return api.Post[cases.View](ctx, c, api.Fill(RouteCaseFiles, number), u)
+	return api.Post[cases.View](ctx, c, api.FillRoute(RouteCaseFiles, number), u)
 }
 
 // Registers lists the registers of a site, which are the record books that the emergency plan requires. An empty site
@@ -51,25 +51,25 @@ func Registers(ctx context.Context, c *api.Client, site string) ([]cases.RecordL
 
 // Register returns a register with its records.
 func Register(ctx context.Context, c *api.Client, site, id string) (cases.RecordList, error) {
-	return api.Get[cases.RecordList](ctx, c, api.Fill(RouteRegister, id), api.Values("site", site))
+	return api.Get[cases.RecordList](ctx, c, api.FillRoute(RouteRegister, id), api.Values("site", site))
 }
 
 // AddRecord adds a record to a register.
 func AddRecord(ctx context.Context, c *api.Client, id string, e cases.Entry) (cases.RecordList, error) {
-	return api.Post[cases.RecordList](ctx, c, api.Fill(RouteRegister, id), e)
+	return api.Post[cases.RecordList](ctx, c, api.FillRoute(RouteRegister, id), e)
 }
 
 // PrintCaseDocument returns a draft or a sent document as pdf or docx.
 func PrintCaseDocument(ctx context.Context, c *api.Client, number, form, format string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteCasePrint, number, form), api.Values("format", format))
+	return c.File(ctx, api.FillRoute(RouteCasePrint, number, form), api.Values("format", format))
 }
 
 // ExportCase returns a case as a file that can be evaluated without a node.
 func ExportCase(ctx context.Context, c *api.Client, number string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteCaseExport, number), nil)
+	return c.File(ctx, api.FillRoute(RouteCaseExport, number), nil)
 }
 
 // PrintRegister returns a register as xlsx or csv.
 func PrintRegister(ctx context.Context, c *api.Client, site, id, format string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteRegisterPrint, id), api.Values("site", site, "format", format))
+	return c.File(ctx, api.FillRoute(RouteRegisterPrint, id), api.Values("site", site, "format", format))
 }

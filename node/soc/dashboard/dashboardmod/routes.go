@@ -31,7 +31,7 @@ func situationRoutes(r *api.Router, overview *dashboard.Service) {
 		out, err := overview.Situation(ctx, time.Now(), func(origin string) bool {
 			return len(wanted) == 0 || wanted[origin]
 		})
-		if !api.CallerOf(ctx).May(user.RightAlerts) {
+		if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 			out.Sources = []api.ValueCount{}
 			out.Targets = []api.ValueCount{}
 			out.Attackers = []api.ValueCount{}

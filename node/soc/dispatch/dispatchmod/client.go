@@ -28,28 +28,28 @@ func Assets(ctx context.Context, c *api.Client, f directory.Filter) (directory.I
 
 // ImportEntries imports a table of "units", "persons" or "assets".
 func ImportEntries(ctx context.Context, c *api.Client, kind string, t TableImport) (directory.Imported, error) {
-	return api.Post[directory.Imported](ctx, c, api.Fill(RouteDirectory+"/{kind}/import", kind), t)
+	return api.Post[directory.Imported](ctx, c, api.FillRoute(RouteDirectory+"/{kind}/import", kind), t)
 }
 
 // UndoImport undoes an import, or the latest one if id is empty.
 func UndoImport(ctx context.Context, c *api.Client, kind, id string) (directory.Undone, error) {
-	return api.Post[directory.Undone](ctx, c, api.Fill(RouteDirectory+"/{kind}/import/undo", kind), ImportUndo{ID: id})
+	return api.Post[directory.Undone](ctx, c, api.FillRoute(RouteDirectory+"/{kind}/import/undo", kind), ImportUndo{ID: id})
 }
 
 // EntriesTemplate returns a table to fill in.
 func EntriesTemplate(ctx context.Context, c *api.Client, kind, format, language string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteDirectory+"/{kind}/template", kind),
+	return c.File(ctx, api.FillRoute(RouteDirectory+"/{kind}/template", kind),
 		api.Values("format", format, "language", language))
 }
 
 // ExportEntries writes the entries as a table.
 func ExportEntries(ctx context.Context, c *api.Client, kind string, t TableExport, w io.Writer) error {
-	return c.Download(ctx, api.Fill(RouteDirectory+"/{kind}/export", kind), t, w)
+	return c.Download(ctx, api.FillRoute(RouteDirectory+"/{kind}/export", kind), t, w)
 }
 
 // RemoveEntry removes a unit, a person or an asset.
 func RemoveEntry(ctx context.Context, c *api.Client, kind, id string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteDirectory+"/{kind}/{id}", kind, id), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteDirectory+"/{kind}/{id}", kind, id), nil)
 }
 
 // Duty returns the current shift, and the shifts of the week that contains the given time.
@@ -74,7 +74,7 @@ func WriteDutyNote(ctx context.Context, c *api.Client, l DutyLine) error {
 
 // FinishDutyNote marks a handover note as done.
 func FinishDutyNote(ctx context.Context, c *api.Client, id, outcome string) error {
-	return c.Do(ctx, http.MethodPost, api.Fill(RouteDutyNoteDone, id), DutyRemark{outcome})
+	return c.Do(ctx, http.MethodPost, api.FillRoute(RouteDutyNoteDone, id), DutyRemark{outcome})
 }
 
 // Channels lists the notification channels.
@@ -89,7 +89,7 @@ func SaveChannel(ctx context.Context, c *api.Client, channel notify.Channel) err
 
 // RemoveChannel removes a channel.
 func RemoveChannel(ctx context.Context, c *api.Client, name string) error {
-	return c.Do(ctx, http.MethodDelete, api.Fill(RouteChannel, name), nil)
+	return c.Do(ctx, http.MethodDelete, api.FillRoute(RouteChannel, name), nil)
 }
 
 // NotifyRules returns the rules that route notifications to channels.
@@ -115,5 +115,5 @@ func Notices(ctx context.Context, c *api.Client, f dispatch.Filter) (dispatch.Re
 
 // ConfirmNotice confirms a notice on behalf of a person who was reached in another way.
 func ConfirmNotice(ctx context.Context, c *api.Client, id, how string) error {
-	return c.Do(ctx, http.MethodPost, api.Fill(RouteNoticeConfirm, id), DutyRemark{how})
+	return c.Do(ctx, http.MethodPost, api.FillRoute(RouteNoticeConfirm, id), DutyRemark{how})
 }

@@ -73,7 +73,7 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
 			overview, err := svc.DutyOverview(in.Within)
-			if !api.CallerOf(ctx).May(user.RightAlerts) {
+			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 				overview.Notes = []*duty.Note{}
 			}
 			return overview, err
@@ -196,7 +196,7 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary: "What became of messages; all of them for who may read alerts",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
-			return svc.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
+			return svc.ListReceipts(*in, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
 	HandleNoContent(r, disp, tag, api.Operation{
 		Method:  "POST",

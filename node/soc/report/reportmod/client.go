@@ -27,25 +27,25 @@ func BeginReport(ctx context.Context, c *api.Client, period string) (report.View
 
 // Report returns one report.
 func Report(ctx context.Context, c *api.Client, id string) (report.View, error) {
-	return api.Get[report.View](ctx, c, api.Fill(RouteReport, id), nil)
+	return api.Get[report.View](ctx, c, api.FillRoute(RouteReport, id), nil)
 }
 
 // WriteReport writes the text of a section.
 func WriteReport(ctx context.Context, c *api.Client, id, section string, e report.Edit) (report.View, error) {
-	return api.Call[report.View](ctx, c, http.MethodPut, api.Fill(RouteReportSection, id, section), nil, e)
+	return api.Call[report.View](ctx, c, http.MethodPut, api.FillRoute(RouteReportSection, id, section), nil, e)
 }
 
 // ActOnReport takes a workflow action on a report.
 func ActOnReport(ctx context.Context, c *api.Client, id string, r report.Request) (report.View, error) {
-	return api.Post[report.View](ctx, c, api.Fill(RouteReportActions, id), r)
+	return api.Post[report.View](ctx, c, api.FillRoute(RouteReportActions, id), r)
 }
 
 // CheckReport reruns the queries behind a report's numbers.
 func CheckReport(ctx context.Context, c *api.Client, id string) (stats.Check, error) {
-	return api.Get[stats.Check](ctx, c, api.Fill(RouteReportCheck, id), nil)
+	return api.Get[stats.Check](ctx, c, api.FillRoute(RouteReportCheck, id), nil)
 }
 
 // PrintReport returns a report as pdf, docx or xlsx.
 func PrintReport(ctx context.Context, c *api.Client, id, format string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteReportPrint, id), api.Values("format", format))
+	return c.File(ctx, api.FillRoute(RouteReportPrint, id), api.Values("format", format))
 }

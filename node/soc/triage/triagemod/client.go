@@ -50,12 +50,12 @@ func Attacks(ctx context.Context, c *api.Client, f triage.Filter) (triage.Attack
 
 // Guidance returns the explanation of a group's rule, unless the rule is built in.
 func Guidance(ctx context.Context, c *api.Client, id string) (guidance.Guidance, error) {
-	return api.Get[guidance.Guidance](ctx, c, api.Fill(RouteAlertGuidance, id), nil)
+	return api.Get[guidance.Guidance](ctx, c, api.FillRoute(RouteAlertGuidance, id), nil)
 }
 
 // GetAlertGroup returns a group by its id, or by that of one of its alerts.
 func GetAlertGroup(ctx context.Context, c *api.Client, id string) (AlertGroup, error) {
-	return api.Get[AlertGroup](ctx, c, api.Fill(RouteAlertGroup, id), nil)
+	return api.Get[AlertGroup](ctx, c, api.FillRoute(RouteAlertGroup, id), nil)
 }
 
 // Triage applies a decision to alert groups.

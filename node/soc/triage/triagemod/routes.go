@@ -144,7 +144,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 	},
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
 			w, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
-			if !api.CallerOf(ctx).May(user.RightAlerts) {
+			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 				w.First = []triage.Group{}
 			}
 			return w, err

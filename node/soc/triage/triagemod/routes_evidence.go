@@ -59,5 +59,5 @@ func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forens
 
 // FetchEvidence fetches an alert's evidence from the site that raised it.
 func FetchEvidence(ctx context.Context, c *api.Client, id, reason string) (forensics.Evidence, error) {
-	return api.Post[forensics.Evidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{reason})
+	return api.Post[forensics.Evidence](ctx, c, api.FillRoute(RouteAlertEvidence, id), EvidenceRequest{reason})
 }
