@@ -116,7 +116,8 @@ type ParentStatus struct {
 
 	// when the site lost its link, the same on every node; zero while connected
 	DisconnectedSince time.Time `json:"cut_since,omitzero"`
-	Advice            *Wording  `json:"advice,omitempty" doc:"what to do, where the network is not the reason"`
+	// Advice tells the operator what to do, if the link is down for a reason other than the network.
+	Advice *Wording `json:"advice,omitempty" doc:"what to do, where the network is not the reason"`
 }
 
 // CaptureStatus is one capture source.
@@ -288,7 +289,7 @@ type Policy struct {
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
 	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or the one that it interrupted
-	Hold      *PolicyAct  `json:"hold,omitempty"`    // at the answering site
+	Hold      *PolicyAct  `json:"hold,omitempty"`    // set if the answering site stays on one version instead of applying newer ones
 
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
 	// Account reports how the files were imported.
@@ -455,6 +456,7 @@ type Enforcement struct {
 	Bytes   uint64    `json:"bytes"`
 	Since   time.Time `json:"since"`
 
+	// Gaps lists the last 20 interruptions of enforcement.
 	Gaps []EnforcementGap `json:"gaps,omitempty" doc:"the last 20 since the node started, oldest first"`
 }
 

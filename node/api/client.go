@@ -242,7 +242,7 @@ func (c *Client) Enforcement(ctx context.Context) (Enforcement, error) {
 	return Get[Enforcement](ctx, c, RouteEnforcement, nil)
 }
 
-// Balance returns the reconciliation of the ledger's streams.
+// Balance returns the reconciliation of the ledger's streams: how many records each has produced, delivered and shed.
 func (c *Client) Balance(ctx context.Context) (Balances, error) {
 	return Get[Balances](ctx, c, RouteBalance, nil)
 }
@@ -383,6 +383,7 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 	if c.token != "" {
 		header.Set("Authorization", "Bearer "+c.token)
 	}
+	// A write to a remote node carries an idempotency key, so that retrying it has no second effect.
 	if c.socket == "" && method != http.MethodGet {
 		header.Set(HeaderIdempotencyKey, rand.Text())
 	}
@@ -393,6 +394,7 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 			return nil, fmt.Errorf("build request of %s: %w", path, err)
 		}
 		req.Header, req.URL.RawQuery = header, v.Encode()
+		// Return the outcome, unless the call failed and may be retried.
 		if res, err := c.roundTrip(req); !c.waitForRetry(ctx, retries, &backoff, err) {
 			return res, err
 		}

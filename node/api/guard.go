@@ -53,6 +53,7 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 		if param.In == "path" {
 			values = []string{r.PathValue(param.Name)}
 		}
+		// Only a list parameter ("exploded", in OpenAPI terms) may be repeated.
 		if len(values) > 1 && (param.Explode == nil || !*param.Explode) {
 			return Problemf(CodeBadRequest, "", "the parameter %s is given %d times", param.Name, len(values))
 		}
@@ -296,9 +297,9 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	return nil
 }
 
-// HasRight reports whether the caller has a right, for actions that go beyond the route's own right. An internal service,
-// which has no Caller, has no rights. After HasRight has returned true, a stream or long call ends when the caller loses
-// that right.
+// HasRight reports whether the caller has a right, for actions that go beyond the route's own right. An internal
+// service, which has no Caller, has no rights. After HasRight has returned true, a stream or long call ends when the
+// caller loses that right.
 func (c *Caller) HasRight(right user.Right) bool {
 	if c.Refusal(&Operation{Need: right}) != nil {
 		return false

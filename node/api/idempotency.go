@@ -41,6 +41,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		Refuse(w, Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
 		return
 	}
+	// Scope the key to the session, so that one caller cannot obtain another's response.
 	if session := CallerOf(ctx.Context()).Session; session != nil {
 		key = session.ID + " " + key
 	}
@@ -145,6 +146,7 @@ func (at *attempts) end(a *attempt, response *recording) {
 		delete(at.byKey, a.key)
 		return
 	}
+	// Retain the response, and count it toward the memory limit.
 	at.completed, at.bytes = append(at.completed, a), at.bytes+a.size()
 }
 

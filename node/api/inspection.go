@@ -130,7 +130,7 @@ type Standard struct {
 // Clause is one requirement of a standard. It is met when all its findings are met.
 type Clause struct {
 	Number string `json:"number"`
-	// Requirement summarizes the requirement.
+	// Requirement summarizes the clause.
 	Requirement Wording `json:"demand" doc:"in short, not the standard's own words"`
 	State       string  `json:"state" enum:"met,unknown,missing"`
 	// Hardware is set if the clause requires a hardware cryptographic module.
@@ -180,12 +180,12 @@ type Feed struct {
 	Malformed []Malformed `json:"malformed,omitempty" doc:"without what was sent"`
 }
 
-// FeedSample counts packets or lines: received = read + unread + lost.
+// FeedSample counts packets or lines: received = Read + Unparsed + Lost.
 type FeedSample struct {
 	At   time.Time `json:"at"`
 	Read uint64    `json:"read"`
-	// Unparsed counts lines that were stored unparsed, because no mapping pack (a set of log parsing rules) recognized
-	// them.
+	// Unparsed counts lines that were stored as they arrived, because no mapping pack (a set of log parsing rules)
+	// recognized them.
 	Unparsed uint64 `json:"unread" doc:"kept, but no mapping pack knew them"`
 	Lost     uint64 `json:"lost"`
 }

@@ -102,6 +102,7 @@ func numberOf(v any) uint64 {
 
 func sumOf(a, b any) json.Number { return json.Number(strconv.FormatUint(numberOf(a)+numberOf(b), 10)) }
 
+// toLegacyAlert presents an alarm as an ordinary alert, with an epoch that no ordinary alert has.
 func toLegacyAlert(a object) {
 	if a["class"] != classAlarm {
 		return
@@ -138,6 +139,7 @@ func toLegacyTopology(site object) {
 func toLegacyBalance(balance object) {
 	streams := []object{}
 	byKey := map[[2]any]object{}
+	// "lanes" is the JSON name of the list of streams.
 	for _, stream := range objectsOf(balance["lanes"]) {
 		if stream["class"] != classAlert && stream["class"] != classAlarm {
 			continue

@@ -243,7 +243,7 @@ type User struct {
 	Until               time.Time   `json:"until,omitzero"`
 	// DisabledReason is the reason why the account is disabled, or "" if it is enabled.
 	DisabledReason string `json:"stopped,omitempty"`
-	// LockedUntil is the time until which the account is locked.
+	// LockedUntil is the time at which the account's lock ends.
 	LockedUntil time.Time `json:"locked,omitzero"`
 	// MustChangePassword is set if the password must be changed before anything else.
 	MustChangePassword bool      `json:"fresh"`

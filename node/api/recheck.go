@@ -61,6 +61,7 @@ func (ro *Router) canRecheck(who *Caller) bool {
 // currentRefusal looks the caller's session up again, and returns why a running call may not go on, or nil.
 // It uses no cache, so a change that this node has applied always counts.
 func (ro *Router) currentRefusal(who *Caller, o *Operation) *Problem {
+	// The lookup does not count as user activity, so it does not keep the session from locking.
 	session, err := who.SessionIn(ro.Core.Users, false)
 	if err != nil {
 		return (&Caller{Anonymous: true}).Refusal(o)
@@ -218,6 +219,7 @@ func (w *checkedWriter) finish() {
 	refusal := w.refusal
 	w.mu.Unlock()
 	switch {
+	// The call was allowed to the end, so there is nothing to report.
 	case refusal == nil:
 	case !w.started:
 		for _, name := range []string{"Content-Disposition", "Content-Length", "ETag", "Trailer", trailerEnd} {

@@ -50,6 +50,9 @@ type Remark struct {
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())
+	// Pass the call on if its route needs no approval, the operator makes it, or the node has no approval service. Also
+	// pass it on if the site's rules do not require approval, unless it is an approved call, which must still use up
+	// its approval.
 	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil ||
 		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
@@ -243,6 +246,7 @@ func requestRoutes(router *Router) {
 	}
 }
 
+// canSeeRequest reports whether the caller is an approver, an auditor or the requester.
 func canSeeRequest(caller *Caller, r approval.Request) bool {
 	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) || caller.Session.Account.Number == r.Asker
 }

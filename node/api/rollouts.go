@@ -17,7 +17,8 @@ type PolicyTerms struct {
 	Binding string    `json:"binding,omitempty" enum:",mandatory,default" doc:"mandatory: no site may hold it; default: a nearer site's own of the same name replaces it"`
 	From    time.Time `json:"from,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
-	Needs   []string  `json:"needs,omitempty" maxItems:"16" doc:"KIND/NAME of documents that a node puts into force first"`
+	// Needs lists the policies, as KIND/NAME, that a node must apply before this one.
+	Needs []string `json:"needs,omitempty" maxItems:"16" doc:"KIND/NAME of documents that a node puts into force first"`
 }
 
 // RolloutPlan issues a version in waves: first to the canary sites, then to each of the percentages of sites in Shares,

@@ -79,6 +79,7 @@ func userRoutes(r *Router) {
 		if err := checkCanManageAccount(ctx, users, in.Number, in.Body.Roles); err != nil {
 			return User{}, err
 		}
+		// Users may not change their own roles, groups or expiry time.
 		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number &&
 			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
 			return User{}, ownRightsProblem()
@@ -216,6 +217,7 @@ func accessRoutes(r *Router) {
 		Approval: user.ApproveUsers,
 		Summary:  "Make a group or replace it",
 	}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
+		// Changing a group to which the caller belongs would change the caller's own rights.
 		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
 			return struct{}{}, ownRightsProblem()
 		}

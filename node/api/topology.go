@@ -29,9 +29,10 @@ type TopologySite struct {
 	Probe       bool           `json:"probe,omitempty"`
 	Key         string         `json:"key,omitempty" doc:"fingerprint of the site's key"`
 	ClockOffset *time.Duration `json:"offset_ns,omitempty" doc:"its clock minus its parent's"`
-	// ClockSkewed is set if Offset is too large.
-	ClockSkewed bool   `json:"clock_off,omitempty" doc:"that is too much"`
-	Backlog     uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
+	// ClockSkewed is set if ClockOffset is too large.
+	ClockSkewed bool `json:"clock_off,omitempty" doc:"that is too much"`
+	// Backlog counts the records that the site has yet to deliver to its parent, as last reported.
+	Backlog uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
 	// TopologyVersion is the version of the topology document that the site follows.
 	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`
