@@ -61,12 +61,12 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	body, _ := r.Body.(bufferedBody)
 	call := approval.Call{
-		Operation: o.ID,
-		Method:    r.Method,
-		Target:    r.URL.RequestURI(),
-		Body:      body.content,
-		From:      caller.From.String(),
-		Fetch:     o.RequesterRepeats,
+		Operation:        o.ID,
+		Method:           r.Method,
+		Target:           r.URL.RequestURI(),
+		Body:             body.content,
+		From:             caller.From.String(),
+		RequesterRepeats: o.RequesterRepeats,
 	}
 	// If this call has been approved, use up the approval. Otherwise file a request for it.
 	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), caller.Session.Account.Number, call)
@@ -248,7 +248,7 @@ func requestRoutes(router *Router) {
 
 // canSeeRequest reports whether the caller is an approver, an auditor or the requester.
 func canSeeRequest(caller *Caller, r approval.Request) bool {
-	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) || caller.Session.Account.Number == r.Asker
+	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) || caller.Session.Account.Number == r.Requester
 }
 
 func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
@@ -273,9 +273,9 @@ func (ro *Router) requestOf(r approval.Request) Request {
 		Number:    r.Number,
 		Operation: r.Operation,
 		State:     r.State,
-		Requested: *signatureOf(r.Asker, r.Asked),
-		Until:     r.Until,
-		Reason:    r.Why,
+		Requested: *signatureOf(r.Requester, r.Asked),
+		Until:     r.Expires,
+		Reason:    r.Justification,
 		Remark:    r.Remark,
 	}
 	if !r.Decided.IsZero() {

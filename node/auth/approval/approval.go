@@ -28,27 +28,27 @@ var ErrTooLong = errors.New("the call is too long to be shown to a second person
 
 // Call is the API call that needs approval.
 type Call struct {
-	Operation string `json:"operation"`
-	Method    string `json:"method"`
-	Target    string `json:"target"` // path and query
-	Body      []byte `json:"body,omitempty"`
-	Bytes     int    `json:"bytes"`  // of the whole body
-	Digest    string `json:"digest"` // SM3 of the whole body, hex
-	From      string `json:"from"`   // the requester's address
-	Fetch     bool   `json:"fetch"`  // the response is only for the requester, who must repeat the call after approval
+	Operation        string `json:"operation"`
+	Method           string `json:"method"`
+	Target           string `json:"target"` // path and query
+	Body             []byte `json:"body,omitempty"`
+	Bytes            int    `json:"bytes"`  // of the whole body
+	Digest           string `json:"digest"` // SM3 of the whole body, hex
+	From             string `json:"from"`   // the requester's address
+	RequesterRepeats bool   `json:"fetch"`  // the response is only for the requester, who must repeat the call after approval
 }
 
 // Automatic reports whether the node can make the call itself as soon as it is approved.
-func (c *Call) Automatic() bool { return !c.Fetch && c.Bytes == len(c.Body) }
+func (c *Call) Automatic() bool { return !c.RequesterRepeats && c.Bytes == len(c.Body) }
 
 // Request is the approval state of one call.
 type Request struct {
-	Number                uint32
-	Operation             string
-	State                 State
-	Asker, Decider        uint32 // account numbers; 0: the node's operator, or not decided yet
-	Asked, Decided, Until time.Time
-	Why, Remark           string
+	Number                  uint32
+	Operation               string
+	State                   State
+	Requester, Decider      uint32 // account numbers; 0: the node's operator, or not decided yet
+	Asked, Decided, Expires time.Time
+	Justification, Remark   string
 }
 
 // Service manages a site's approval requests. Each step is taken in the name of the context's actor.
@@ -60,7 +60,7 @@ type Service struct {
 
 // ClaimOrRequest reports whether the call is approved, and consumes the approval if so. Otherwise it creates a request
 // for the call, unless one is already waiting.
-func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (number uint32, agreed bool, err error) {
+func (svc *Service) ClaimOrRequest(ctx context.Context, requester uint32, c Call) (number uint32, agreed bool, err error) {
 	c.Bytes = len(c.Body)
 	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
 	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
@@ -71,7 +71,7 @@ func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (n
 	for _, r := range all {
 		switch state := r.stateAt(time.Now()); {
 		// This request is from another person or for another call.
-		case r.Asker != asker || !bytes.Equal(r.Digest, digest):
+		case r.Requester != requester || !bytes.Equal(r.Digest, digest):
 		case state == Waiting:
 			return r.Number, false, nil
 		case state == Agreed:
@@ -125,7 +125,7 @@ func (svc *Service) Transition(ctx context.Context, number uint32, to State, com
 			Number:    number,
 			Operation: r.Operation,
 			To:        to,
-			Words:     svc.Sealer.Seal(nil, []byte(comment), []byte(sealContext)),
+			Comment:   svc.Sealer.Seal(nil, []byte(comment), []byte(sealContext)),
 		})
 	}
 	return err
@@ -141,8 +141,8 @@ func (svc *Service) Requests() ([]Request, error) {
 	var out []Request
 	for _, r := range slices.Backward(all) {
 		out = append(out, Request{
-			Number: r.Number, Operation: r.Operation, State: r.stateAt(time.Now()), Asker: r.Asker, Decider: r.Decider,
-			Asked: r.Asked, Decided: r.Decided, Until: r.Until, Why: decrypt(r.Why), Remark: decrypt(r.Remark),
+			Number: r.Number, Operation: r.Operation, State: r.stateAt(time.Now()), Requester: r.Requester, Decider: r.Decider,
+			Asked: r.Asked, Decided: r.Decided, Expires: r.Expires, Justification: decrypt(r.Justification), Remark: decrypt(r.Remark),
 		})
 	}
 	return out, err

@@ -52,22 +52,22 @@ const (
 )
 
 type storedRequest struct {
-	Number    uint32    `json:"number"`
-	Operation string    `json:"operation"`
-	Digest    []byte    `json:"digest"` // blind index of the call
-	State     State     `json:"state"`
-	Asker     uint32    `json:"asker"`
-	Decider   uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
-	Asked     time.Time `json:"asked"`
-	Decided   time.Time `json:"decided,omitzero"`
-	Until     time.Time `json:"until"`
-	Why       []byte    `json:"why,omitempty"`    // the requester's justification, encrypted
-	Remark    []byte    `json:"remark,omitempty"` // why it was declined or failed, encrypted
+	Number        uint32    `json:"number"`
+	Operation     string    `json:"operation"`
+	Digest        []byte    `json:"digest"` // blind index of the call
+	State         State     `json:"state"`
+	Requester     uint32    `json:"asker"`
+	Decider       uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
+	Asked         time.Time `json:"asked"`
+	Decided       time.Time `json:"decided,omitzero"`
+	Expires       time.Time `json:"until"`
+	Justification []byte    `json:"why,omitempty"`    // the requester's justification, encrypted
+	Remark        []byte    `json:"remark,omitempty"` // why it was declined or failed, encrypted
 }
 
 // stateAt returns the state at the given time, taking expiry into account.
 func (s *storedRequest) stateAt(now time.Time) State {
-	if s.State.isOpen() && !now.Before(s.Until) {
+	if s.State.isOpen() && !now.Before(s.Expires) {
 		return Lapsed
 	}
 	return s.State
@@ -82,7 +82,7 @@ type step struct {
 	To        State  `json:"to"`
 	Digest    []byte `json:"digest,omitempty"`
 	Call      []byte `json:"call,omitempty"`  // encrypted
-	Words     []byte `json:"words,omitempty"` // comment, encrypted
+	Comment   []byte `json:"words,omitempty"` // comment, encrypted
 }
 
 // Table is the ledger table of requests. All its state is in the bucket.
@@ -129,7 +129,7 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 	last := uint32(0)
 	for _, r := range all {
 		last = r.Number
-		if r.Asker != person || !r.stateAt(at).isOpen() {
+		if r.Requester != person || !r.stateAt(at).isOpen() {
 			continue
 		}
 		openByPerson++
@@ -152,9 +152,9 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 		Operation: s.Operation,
 		Digest:    s.Digest,
 		State:     Waiting,
-		Asker:     person,
+		Requester: person,
 		Asked:     at,
-		Until:     at.Add(requestTTL),
+		Expires:   at.Add(requestTTL),
 	}
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
@@ -177,19 +177,19 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 	switch decides := s.To == Agreed || s.To == Declined; {
 	case !slices.Contains(allowedFrom[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
-	case decides && person == r.Asker:
+	case decides && person == r.Requester:
 		return nil, errors.New("nobody is their own second person")
 	case decides:
 		r.Decider = person
 		r.Decided = at
-		r.Until = at.Add(requestTTL)
-		r.Remark = s.Words
-	case person != r.Asker:
+		r.Expires = at.Add(requestTTL)
+		r.Remark = s.Comment
+	case person != r.Requester:
 		return nil, fmt.Errorf("request %d is somebody else's", r.Number)
 	case s.To == Waiting:
-		r.Why = s.Words
+		r.Justification = s.Comment
 	case s.To == Failed:
-		r.Remark = s.Words
+		r.Remark = s.Comment
 	}
 	r.State = s.To
 	return r, nil
