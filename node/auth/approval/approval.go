@@ -48,7 +48,8 @@ type Request struct {
 	State                   State
 	Requester, Decider      uint32 // account numbers; 0: the node's operator, or not decided yet
 	Asked, Decided, Expires time.Time
-	Justification, Remark   string
+	// Justification is the requester's. Remark says why the request was declined or the call failed.
+	Justification, Remark string
 }
 
 // Service manages a site's approval requests. Each step is taken in the name of the context's actor.

@@ -21,7 +21,7 @@ const KindStep uint16 = 510
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindStep} }
 
-// State is the state of a request.
+// State is the state of a request for a second person's approval of an API call.
 type State string
 
 // States.
@@ -98,6 +98,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind,
 			c.Version)
 	}
+	// person is the actor's account number, or 0 for the node's operator.
 	var person uint32
 	if c.Actor.Type == ledger.ActorUser {
 		person = c.Actor.Number
@@ -115,6 +116,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("encoding request %d: %w", r.Number, err)
 	}
 	k := key(prefixRequest, r.Number)
+	// The key without its prefix is the request's number.
 	return k[1:], tx.Bucket().Put(k, v)
 }
 
