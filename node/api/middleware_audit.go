@@ -13,7 +13,7 @@ import (
 // is the problem code, or "" on success. WithUserActor returns a context whose actions are attributed to the session's
 // user.
 type RecorderPort interface {
-	Called(ctx context.Context, call, object, refused string)
+	RecordCall(ctx context.Context, call, object, refused string)
 	WithUserActor(ctx context.Context, s *user.Session) context.Context
 }
 
@@ -36,10 +36,10 @@ func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 		if p != nil {
 			refused = string(p.Code)
 		}
-		ro.Core.Recorder.Called(ctx.Context(), o.ID, object, refused)
+		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, object, refused)
 		return
 	case p != nil && p.Code == CodeNotAllowed && caller.Session != nil:
-		ro.Core.Recorder.Called(ctx.Context(), o.ID, "", string(p.Code))
+		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, "", string(p.Code))
 	}
 	next(ctx)
 }

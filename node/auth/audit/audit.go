@@ -70,9 +70,9 @@ type Subject struct {
 // Trail returns the function with which a site's state machine derives the audit entry of a command; see fsm.Spec.
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
 	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
-		person := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
+		byPerson := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
 		// staged chunks of a policy precede its commit, which is audited
-		if !isAlwaysAudited(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) {
+		if !isAlwaysAudited(c.Kind, subjects) && (!byPerson || c.Kind == issue.KindStage) {
 			return nil
 		}
 		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))
@@ -124,7 +124,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		var e Event
 		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
 		l.Object = e.Object
-		l.What = e.What
+		l.What = e.Action
 		l.Text = e.Refused
 	case c.Kind == approval.KindStep:
 		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)

@@ -115,22 +115,22 @@ func (r *Recorder) RecordSearch(ctx context.Context, s Search) {
 	r.searches.record(ctx, actorOf(ctx).label, s)
 }
 
-// Called records an API call, with the reason if it was refused.
-func (r *Recorder) Called(ctx context.Context, call, object, refused string) {
-	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, What: "call: " + call, Refused: refused})
+// RecordCall records an API call, with the reason if it was refused.
+func (r *Recorder) RecordCall(ctx context.Context, call, object, refused string) {
+	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, Action: "call: " + call, Refused: refused})
 }
 
-// Happened records a login-related event that has no command of its own.
-func (r *Recorder) Happened(ctx context.Context, object, action string) {
-	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, What: action})
+// RecordEvent records a login-related event that has no command of its own.
+func (r *Recorder) RecordEvent(ctx context.Context, object, action string) {
+	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, Action: action})
 }
 
-// Failed records a failed login.
-func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, reason string) {
-	e := Event{Object: object, What: "login", Refused: reason}
+// RecordFailedLogin records a failed login.
+func (r *Recorder) RecordFailedLogin(ctx context.Context, from netip.Addr, object, reason string) {
+	e := Event{Object: object, Action: "login", Refused: reason}
 	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
 		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""),
-			"", Event{What: e.What, Refused: "too many to tell apart"})
+			"", Event{Action: e.Action, Refused: "too many to tell apart"})
 		return
 	}
 	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)

@@ -27,7 +27,7 @@ func TestStrangersCannotWriteAtWill(t *testing.T) {
 	})
 	const tries = 10_000
 	for i := range tries {
-		r.Failed(t.Context(), netip.AddrFrom4([4]byte{10, 0, byte(i % 7), byte(i)}),
+		r.RecordFailedLogin(t.Context(), netip.AddrFrom4([4]byte{10, 0, byte(i % 7), byte(i)}),
 			"unknown user", "wrong name or password")
 	}
 	ended, cancel := context.WithCancel(t.Context())

@@ -58,11 +58,11 @@ func (d *Disclosure) check() error {
 
 // Search records a search by the command's actor.
 type Search struct {
-	Where string `json:"where"`          // the store and the sites
-	What  string `json:"what"`           // the action: searched, exported as csv
-	Query string `json:"query"`          // personal data in it is encrypted
-	Why   string `json:"why,omitempty"`  // the optional reason that the person gave
-	More  uint64 `json:"more,omitempty"` // repeats since the previous entry
+	Where   string `json:"where"`          // the store and the sites
+	What    string `json:"what"`           // the action: searched, exported as csv
+	Query   string `json:"query"`          // personal data in it is encrypted
+	Why     string `json:"why,omitempty"`  // the optional reason that the person gave
+	Repeats uint64 `json:"more,omitempty"` // repeats since the previous entry
 }
 
 // queryBytesMax limits the length of a query in an audit entry.
@@ -100,8 +100,8 @@ func (s *Search) describe() string {
 	if s.Query != "" {
 		text += " " + s.Query
 	}
-	if s.More > 0 {
-		text += fmt.Sprintf(" (%d times more)", s.More)
+	if s.Repeats > 0 {
+		text += fmt.Sprintf(" (%d times more)", s.Repeats)
 	}
 	if s.Why != "" {
 		text += ": " + s.Why
@@ -111,14 +111,14 @@ func (s *Search) describe() string {
 
 // withRepeats returns the search with the number of times that it was repeated.
 func (s Search) withRepeats(times uint64) Search {
-	s.More = times
+	s.Repeats = times
 	return s
 }
 
 // Event is the body of KindEvent. Its texts come from the program, never from a caller.
 type Event struct {
 	Object  string `json:"object,omitempty"`
-	What    string `json:"what"`
+	Action  string `json:"what"`
 	Refused string `json:"refused,omitempty"` // reason for the refusal
 }
 
@@ -128,7 +128,7 @@ func (e Event) Encode() ([]byte, error) { return json.Marshal(e) }
 // withRepeats returns the event with the number of its repeats appended to its text.
 func (e Event) withRepeats(times uint64) Event {
 	if times > 0 {
-		e.What += fmt.Sprintf(" (%d times more)", times)
+		e.Action += fmt.Sprintf(" (%d times more)", times)
 	}
 	return e
 }

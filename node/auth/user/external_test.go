@@ -83,7 +83,7 @@ type failures struct {
 	lines []string
 }
 
-func (f *failures) Failed(_ context.Context, _ netip.Addr, object, why string) {
+func (f *failures) RecordFailedLogin(_ context.Context, _ netip.Addr, object, why string) {
 	f.lines = append(f.lines, object+": "+why)
 }
 

@@ -301,7 +301,7 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	if err != nil {
 		return err
 	}
-	svc.cfg.Audit.Happened(ctx, auditObject(a.Number), "session unlocked with "+kind)
+	svc.cfg.Audit.RecordEvent(ctx, auditObject(a.Number), "session unlocked with "+kind)
 	svc.sessions.markAuthenticated(s.digest, time.Now())
 	svc.sessions.unlockSigningKey(s.digest, a, kind)
 	return nil
@@ -383,7 +383,7 @@ func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from net
 	} else if reason == failGroup {
 		object = "user of the directory, named in the node's log"
 	}
-	svc.cfg.Audit.Failed(ctx, from, object, string(reason))
+	svc.cfg.Audit.RecordFailedLogin(ctx, from, object, string(reason))
 }
 
 // withActor returns a context whose audit actor is the user who is logging in.

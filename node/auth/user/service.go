@@ -46,10 +46,10 @@ type Audit interface {
 	// client.
 	WithUserActor(ctx context.Context, s *Session) context.Context
 	WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context
-	// Happened records a successful action on an object.
-	Happened(ctx context.Context, object, what string)
-	// Failed records a failed login from an address, with the reason.
-	Failed(ctx context.Context, from netip.Addr, object, why string)
+	// RecordEvent records a successful action on an object.
+	RecordEvent(ctx context.Context, object, what string)
+	// RecordFailedLogin records a failed login from an address, with the reason.
+	RecordFailedLogin(ctx context.Context, from netip.Addr, object, why string)
 }
 
 // nopAudit is the Audit used if none is configured.
@@ -61,11 +61,11 @@ func (nopAudit) WithUserActor(ctx context.Context, _ *Session) context.Context {
 // WithAnonymousActor implements Audit.
 func (nopAudit) WithAnonymousActor(ctx context.Context, _ netip.Addr) context.Context { return ctx }
 
-// Happened implements Audit.
-func (nopAudit) Happened(context.Context, string, string) {}
+// RecordEvent implements Audit.
+func (nopAudit) RecordEvent(context.Context, string, string) {}
 
-// Failed implements Audit.
-func (nopAudit) Failed(context.Context, netip.Addr, string, string) {}
+// RecordFailedLogin implements Audit.
+func (nopAudit) RecordFailedLogin(context.Context, netip.Addr, string, string) {}
 
 // Service manages the accounts of a site and authenticates their users.
 type Service struct {

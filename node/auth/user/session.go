@@ -114,7 +114,7 @@ func (svc *Service) startSession(
 	answered, err := svc.tryPropose(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
 	if !answered {
 		if err = svc.sessions.addUncommitted(digest, s); err == nil {
-			svc.cfg.Audit.Happened(ctx, auditObject(a.Number), "logged in with "+factors)
+			svc.cfg.Audit.RecordEvent(ctx, auditObject(a.Number), "logged in with "+factors)
 		}
 	}
 	if err != nil {
@@ -315,7 +315,7 @@ func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
 		sessionID(digest), KindSession, sessionCommand{Digest: digest[:]},
 	})
 	if queued {
-		svc.cfg.Audit.Happened(ctx, "", "logged out")
+		svc.cfg.Audit.RecordEvent(ctx, "", "logged out")
 	}
 	return err
 }

@@ -59,7 +59,7 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 	if err != nil {
 		return nil, fmt.Errorf("unseal the signing key of account %d: %w", a.Number, err)
 	}
-	svc.cfg.Audit.Happened(ctx, auditObject(a.Number), "signed "+statement.Document.String())
+	svc.cfg.Audit.RecordEvent(ctx, auditObject(a.Number), "signed "+statement.Document.String())
 	return signature.Sign(signature.Claim{
 		Statement: statement,
 		Site:      svc.cfg.Site,

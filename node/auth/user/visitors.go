@@ -121,7 +121,7 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 			p.Roles = append(p.Roles, string(r))
 		}
 	}
-	svc.cfg.Audit.Happened(ctx, site.String(), "pass made")
+	svc.cfg.Audit.RecordEvent(ctx, site.String(), "pass made")
 	return p.Sign(svc.cfg.Signer)
 }
 

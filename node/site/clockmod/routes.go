@@ -50,6 +50,6 @@ func (m *Module) confirmClock(ctx context.Context, in *api.Body[ClockConfirmatio
 	if err != nil {
 		return clockguard.ClockStatus{}, err
 	}
-	m.Recorder.Happened(ctx, "node "+m.Config.Node, "confirmed the clock at "+beijing.Stamp(in.Body.Time))
+	m.Recorder.RecordEvent(ctx, "node "+m.Config.Node, "confirmed the clock at "+beijing.Stamp(in.Body.Time))
 	return m.Clock.Status(), nil
 }

@@ -136,11 +136,11 @@ func commands() []command.Command {
 // auditAct writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
 // falls back to the recorder if the ledger refuses the entry.
 func (m *Module) auditAct(ctx context.Context, object, what string) {
-	body, err := audit.Event{Object: object, What: what}.Encode()
+	body, err := audit.Event{Object: object, Action: what}.Encode()
 	if err == nil {
 		_, err = m.Table(schema.TableAudit).Propose(ctx, ledger.Command{Kind: audit.KindEvent, Body: body})
 	}
 	if err != nil {
-		m.Recorder.Happened(ctx, object, what)
+		m.Recorder.RecordEvent(ctx, object, what)
 	}
 }

@@ -62,7 +62,7 @@ func auditChange(ctx context.Context, r *api.Router, call, name string, request 
 		refused = string(p.Code)
 	}
 	if r.Core.Recorder != nil {
-		r.Core.Recorder.Called(ctx, call, object, refused)
+		r.Core.Recorder.RecordCall(ctx, call, object, refused)
 	}
 	return err
 }

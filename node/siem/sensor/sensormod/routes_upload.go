@@ -76,7 +76,7 @@ func uploadRoutes(r *api.Router, replay func(ctx context.Context, name string, c
 			if p != nil {
 				refused = string(p.Code)
 			}
-			r.Core.Recorder.Called(context.WithoutCancel(ctx), o.ID, "capture "+in.Name, refused)
+			r.Core.Recorder.RecordCall(context.WithoutCancel(ctx), o.ID, "capture "+in.Name, refused)
 		}
 		if p != nil {
 			return nil, p
