@@ -109,6 +109,7 @@ func (a *aggregator[T]) flush(action *trackedAction[T]) bool {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	// The write failed, so restore the unwritten state for a later attempt.
 	action.repeats = action.repeats + repeats
 	action.firstUnwritten = action.firstUnwritten || firstUnwritten
 	return false

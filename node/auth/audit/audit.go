@@ -79,6 +79,8 @@ func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command
 		if err != nil {
 			return nil // cannot happen: every Line is encodable
 		}
+		// A note is a record that the ledger appends to the journal itself, in the same transaction as the audited
+		// command.
 		n := journal.Note{Origin: site, Class: wire.ClassAudit, Type: Type, What: b}
 		return &ledger.Command{Kind: journal.KindNote, Body: n.Encode()}
 	}
@@ -104,6 +106,8 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Text = out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.What = journal.About(c.Kind, c.Body)
+	// Package acts logs the actions taken on cases. Like the calls in the other arms, About returns the object and the
+	// action.
 	case c.Kind == acts.KindAppend:
 		l.Object, l.What = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:
@@ -131,6 +135,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	case slices.Contains(user.Kinds(), c.Kind):
 		l.Object, l.What = user.DescribeCommand(c.Kind, c.Body, result.Value)
 	}
+	// A pending or duplicate command does not count as refused.
 	if code != wire.CodeOK && code != wire.CodePending && code != wire.CodeDuplicate {
 		l.Code = uint32(code)
 		if l.Text == "" {

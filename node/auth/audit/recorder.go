@@ -24,8 +24,10 @@ type Config struct {
 	Ledger   *ledger.Handle
 	ReadOnly func() *ledger.ReadOnly   // returns why the ledger accepts no commands, or nil
 	Spool    func(journal.Record) bool // queues an audit record without blocking, and keeps it until the ledger has it
-	NewID    func() journal.ID
-	Seal     func(who string) []byte
+	// NewID returns the id for a new entry.
+	NewID func() journal.ID
+	// Seal encrypts an actor's label, which holds the name and the address.
+	Seal func(who string) []byte
 }
 
 // Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
