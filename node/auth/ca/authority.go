@@ -25,7 +25,7 @@ import (
 
 var errNoRoot = errors.New("the site has no root for browsers yet")
 
-const keyContext = "fengsui browser root v1"
+const rootKeyAAD = "fengsui browser root v1"
 
 // Config configures an Authority.
 type Config struct {
@@ -126,7 +126,7 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 
 // root returns the site's P-256 root and its key.
 func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
-	der, plain, err := a.ensureRoot(KindRoot, keyContext, now, a.generateRoot)
+	der, keyDER, err := a.ensureRoot(KindRoot, rootKeyAAD, now, a.generateRoot)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -134,11 +134,11 @@ func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, e
 	if err != nil {
 		return nil, nil, err
 	}
-	key, err := x509.ParseECPrivateKey(plain)
+	key, err := x509.ParseECPrivateKey(keyDER)
 	return root, key, err
 }
 
-func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
+func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
@@ -152,8 +152,8 @@ func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	plain, err = x509.MarshalECPrivateKey(key)
-	return der, plain, err
+	keyDER, err = x509.MarshalECPrivateKey(key)
+	return der, keyDER, err
 }
 
 // rootGenerator creates a root certificate and its key.
