@@ -25,6 +25,7 @@ import (
 
 var errNoRoot = errors.New("the site has no root for browsers yet")
 
+// rootKeyAAD is the additional authenticated data with which the root's key is encrypted in the ledger.
 const rootKeyAAD = "fengsui browser root v1"
 
 // Config configures an Authority.
@@ -37,6 +38,7 @@ type Config struct {
 	// waits until this node has applied all committed commands; nil if no wait is needed
 	WaitApplied func(ctx context.Context)
 
+	// Own names the organisation's own certificate files, which are used instead of certificates issued by the site.
 	Own   Own
 	Clock *clockguard.Guard
 }
@@ -50,6 +52,7 @@ type Authority struct {
 	mu   sync.Mutex
 	leaf *tls.Certificate
 
+	// sm2 caches the identity for TLCP, the Chinese national counterpart of TLS.
 	sm2 struct {
 		sync.Mutex
 		identity    *tlcp.Identity
