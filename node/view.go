@@ -155,7 +155,7 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
-				site.Nodes = append(site.Nodes, m.Node)
+				site.OtherNodes = append(site.OtherNodes, m.Node)
 			}
 			// A node that was revoked after the site's keys were last generated (Drawn) still knows them.
 			site.NeedsNewKey = site.NeedsNewKey || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()

@@ -51,12 +51,12 @@ func (c *Config) setDefaults() {
 // ones.
 func Create(cfg Config) error {
 	cfg.setDefaults()
-	s, release, done, err := prepareDir(&cfg)
+	s, release, alreadySetUp, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
 	defer release()
-	if done {
+	if alreadySetUp {
 		return s.ensureRecoveryKey(&cfg)
 	}
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))

@@ -20,7 +20,7 @@ import (
 // Existing describes a site, as read from the ledger of a stopped node.
 type Existing struct {
 	Parent      *ParentSite // nil if the site has no parent
-	Nodes       []string    // the other nodes
+	OtherNodes  []string    // the other nodes
 	Children    []string
 	HasTopology bool // the ledger holds a topology document
 	NeedsNewKey bool // a removed node still knows the site's key
@@ -76,8 +76,8 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		if err := c.checkRevokedByParent(ctx, cfg, site.Parent); err != nil {
 			return err
 		}
-		if len(site.Nodes) > 0 {
-			return errNewKey(cfg, site.Nodes)
+		if len(site.OtherNodes) > 0 {
+			return errNewKeyNeedsSingleNode(cfg, site.OtherNodes)
 		}
 		site.NeedsNewKey = true // a key that one parent has revoked is not reused at another
 	}
@@ -109,7 +109,7 @@ func errHasTopology(site identity.Site) error {
 		site)
 }
 
-func errNewKey(cfg *Config, others []string) error {
+func errNewKeyNeedsSingleNode(cfg *Config, others []string) error {
 	return fmt.Errorf("the key of %s was revoked, and only a site of one node can enrol with a new one: stop %s, run "+
 		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew",
 		cfg.Site, strings.Join(others, ", "), cfg.Dir)
@@ -118,8 +118,8 @@ func errNewKey(cfg *Config, others []string) error {
 // reportNewRoot prints the new root, and lists the nodes and sites that still depend on the old one.
 func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("new root of trust: " + root.Fingerprint().String())
-	if len(site.Nodes) > 0 {
-		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.Nodes, ", "))
+	if len(site.OtherNodes) > 0 {
+		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.OtherNodes, ", "))
 	}
 	if len(site.Children) > 0 {
 		cfg.Progress("these sites are cut off and keep their records until each has joined again, with a new token of `fengsui site invite CODE` from here: " +
@@ -178,7 +178,7 @@ func (c *Credentials) certifyLate(
 			cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
 		return key, enrolled, err
 	}
-	singleNode := len(site.Nodes) == 0
+	singleNode := len(site.OtherNodes) == 0
 	// Only a site of one node can change its key here. Try the current key first, unless such a site needs a new key or
 	// has saved one in an interrupted run.
 	if !singleNode || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
@@ -187,7 +187,7 @@ func (c *Credentials) certifyLate(
 			return key, enrolled, err
 		}
 		if !singleNode {
-			return nil, nil, errNewKey(cfg, site.Nodes)
+			return nil, nil, errNewKeyNeedsSingleNode(cfg, site.OtherNodes)
 		}
 	}
 	newKey, err := c.joinKey()
