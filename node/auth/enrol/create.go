@@ -127,6 +127,7 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	case m.Site != cfg.Site || m.Node != cfg.Node:
 		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site,
 			m.Node, cfg.Site, cfg.Node)
+	// The node's certificate is written last, so its presence means that the setup is complete.
 	case s.has(nodeCrtFile):
 		if _, err = Load(cfg.Dir, cfg.Passphrase); err == nil {
 			cfg.Progress(fmt.Sprintf("%s already holds %s/%s", cfg.Dir, m.Site, m.Node))

@@ -50,6 +50,7 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 	if !s.has(nodeCrtFile) {
 		return nil, fmt.Errorf("%w: %s (run: fengsui node init)", ErrNotEnrolled, dir)
 	}
+	// Complete an interrupted change of credentials, left over from joining a parent.
 	if err := s.finishSwitch(); err != nil {
 		return nil, err
 	}
@@ -84,6 +85,7 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 		return nil, err
 	}
 	c.Trust = identity.NewTrust()
+	// Trust the newest root, and each older one for a limited time after it was replaced.
 	if err := c.Trust.Follow(c.roots); err != nil {
 		return nil, fmt.Errorf("read %s: %w", s.path(trustFile), err)
 	}

@@ -53,6 +53,7 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	}
 	defer release()
 	if alreadyEnrolled {
+		// The site already exists, and now joins the token's parent.
 		if err := joinLate(ctx, &cfg, t); err != nil {
 			return err
 		}
@@ -216,6 +217,8 @@ func requestEnrolment(
 				nextAddr++
 				reportOnce("asking " + t.GetParent() + " at " + addr)
 				target := link.Target{Addr: addr, Site: identity.Site(t.GetParent())}
+				// An incompatible release at the inviting site ends the attempt. Other errors move on to the next
+				// address.
 				if err := checkRelease(ctx, cfg, transport, target); wire.CodeOf(err) == wire.CodeVersion {
 					return nil, err
 				} else if err != nil {

@@ -49,6 +49,7 @@ func (f *FormerRoots) Parse() (identity.Former, error) {
 	}
 	roots, err := identity.ParsePEM([]byte(f.Roots))
 	if err == nil {
+		// The roots must be successive: newest first, each signed by the next.
 		err = identity.CheckLine(roots)
 	}
 	if err != nil {
@@ -63,6 +64,7 @@ func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 	if c.Member.Joined == nil || len(chain) == 0 {
 		return false
 	}
+	// Present returns the trust without the former roots.
 	_, err := c.Trust.Present().Verify(chain, time.Now())
 	return errors.Is(err, identity.ErrUntrusted) || c.isDroppedKey(chain[0].PublicKey())
 }

@@ -131,7 +131,7 @@ func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 // checkRevokedByParent returns nil if the current parent has revoked the site.
 func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
-		// unused: no peer dials this transport
+		// Advertise is a dummy address, because no peer dials this transport.
 		Listen:     ":0",
 		PacketConn: cfg.Socket,
 		Key:        c.NodeKey,

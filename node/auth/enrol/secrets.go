@@ -157,6 +157,7 @@ func (c *Credentials) Adopt(
 	if len(chain) == 0 || chain[0].Equal(c.SiteCertificate()) {
 		return s.SiteKey, false, nil
 	}
+	// The new chain must be trusted, belong to this site, and certify the site key from the secrets.
 	if peer, err := c.Trust.Verify(chain,
 		now); err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
 		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
