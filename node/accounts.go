@@ -79,7 +79,7 @@ func (n *Node) openAccounts(*module.Host) error {
 		Sealer:        n.Cred.Sealer,
 		Issuer:        n.SiteName(),
 		Rules:         user.DefaultRules(),
-		Settle:        n.Settle,
+		WaitApplied:   n.Settle,
 		Logger:        log,
 		HashMemoryKiB: n.opt.PasswordHashKiB,
 		Documents:     n.Documents(),

@@ -283,15 +283,15 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	case c.Session.Locked && !o.AllowLocked:
 		return Problemf(CodeLocked, "enter the password or a one-time code", "the session was idle for too long")
 	// An API token has only the rights listed for it, and cannot manage its owner's account.
-	case c.Session.Token != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
-		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.Token)
+	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
+		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
 	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
 	// The account still has mandatory setup steps.
 	case len(c.Session.Todo) > 0:
 		return Problemf(CodeNotAllowed, "first of all: "+c.Session.Todo[0],
 			"set your own password and a second factor first")
-	case o.Need != "" && !c.Session.Account.May(o.Need):
+	case o.Need != "" && !c.Session.Account.HasRight(o.Need):
 		return Problemf(CodeNotAllowed, "", "this requires the permission %q, which none of your roles has", o.Need)
 	}
 	return nil

@@ -227,7 +227,7 @@ func requestRoutes(router *Router) {
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
 			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil &&
-				caller.Token != "" {
+				caller.TokenName != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := router.loadRequest(ctx, in.Number)
@@ -267,7 +267,7 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 func (ro *Router) requestOf(r approval.Request) Request {
 	signatureOf := func(number uint32, at time.Time) *Signature {
 		a, _ := ro.Core.Users.Account(number) // the operator has no account
-		return &Signature{Number: number, Name: cmp.Or(a.Full, a.Name, "operator"), Roles: a.Roles, At: at}
+		return &Signature{Number: number, Name: cmp.Or(a.FullName, a.Name, "operator"), Roles: a.Roles, At: at}
 	}
 	out := Request{
 		Number:    r.Number,

@@ -307,7 +307,7 @@ func (ro *Router) authorize(ctx huma.Context, next func(huma.Context)) {
 
 func (ro *Router) metricsHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p := CallerOf(r.Context()).Refusal(&Operation{Need: user.RightLook}); p != nil {
+		if p := CallerOf(r.Context()).Refusal(&Operation{Need: user.RightViewSite}); p != nil {
 			Refuse(w, p)
 			return
 		}

@@ -15,7 +15,7 @@ func nodeRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteStatus,
 		ID:      "status",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What the node says about itself",
 	}, func(ctx context.Context, _ *NoInput) (Status, error) {
 		return r.Core.Node.Status(ctx)
@@ -24,7 +24,7 @@ func nodeRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteHealth,
 		ID:      "health",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "The node's checks, and the worst of them",
 	}, func(ctx context.Context, _ *NoInput) (Health, error) {
 		return r.Core.Node.Health(ctx)

@@ -52,7 +52,7 @@ func handleSessionChange[I, O any](
 		}
 		// A login overwrites the cookie of any existing session. End that session now, because it could not be logged
 		// out later.
-		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.Token == "" {
+		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.TokenName == "" {
 			if err := r.Core.Users.Logout(ctx, caller.Secret); err != nil {
 				r.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
 					"error", err)
@@ -133,7 +133,7 @@ func loginRoutes(r *Router) {
 		Public:  true,
 		Summary: "Log in: the second factor",
 	}, func(ctx context.Context, in *Body[LoginCode], caller *Caller) (string, LoginStep, error) {
-		result, err := users.Answer(ctx, in.Body.Ticket, in.Body.Code, caller.From)
+		result, err := users.LoginWithCode(ctx, in.Body.Ticket, in.Body.Code, caller.From)
 		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(r, Operation{
@@ -230,7 +230,7 @@ func selfRoutes(r *Router) {
 		OwnAccount:      true,
 		Summary:         "Bind a second factor with its first code",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
-		codes, err := users.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
+		codes, err := users.BindFactor(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
 			in.Body.Name, in.Body.Code)
 		if codes == nil {
 			codes = []string{}
@@ -248,7 +248,7 @@ func selfRoutes(r *Router) {
 		OwnAccount:      true,
 		Summary:         "Take a second factor away",
 	}, func(ctx context.Context, in *pathID) (struct{}, error) {
-		return struct{}{}, accountProblem(users.Unbind(ctx, CallerOf(ctx).Session, in.ID))
+		return struct{}{}, accountProblem(users.UnbindFactor(ctx, CallerOf(ctx).Session, in.ID))
 	})
 	Handle(r, tag, Operation{
 		Method:     "GET",
@@ -269,7 +269,7 @@ func selfRoutes(r *Router) {
 		OwnAccount:      true,
 		Summary:         "End one of them",
 	}, func(ctx context.Context, in *pathID) (struct{}, error) {
-		return struct{}{}, accountProblem(users.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+		return struct{}{}, accountProblem(users.EndSession(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(r, tag, Operation{
 		Method:         "GET",
@@ -284,7 +284,7 @@ func selfRoutes(r *Router) {
 		for _, x := range list {
 			out = append(out, TokenLine{
 				ID:          x.ID,
-				Name:        x.Token,
+				Name:        x.TokenName,
 				Rights:      x.TokenRights,
 				Created:     x.Began,
 				Until:       x.Until,
@@ -326,7 +326,7 @@ func selfRoutes(r *Router) {
 func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
-		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit,
+		Number: a.Number, Name: a.Name, FullName: a.FullName, Unit: a.Unit,
 		Roles: a.Roles, Rights: []user.Right{}, Todo: session.Todo, Locked: session.Locked, IdleMinutes: rules.IdleMinutes,
 		Until: session.Until, Factors: factorsOf(a), RecoveryCodesLeft: a.Recovery, LastLogin: a.Seen,
 		LastLoginFrom: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: session.ByLink() && a.Fresh, Rules: rules,
@@ -335,7 +335,7 @@ func (ro *Router) me(session *user.Session) Me {
 		out.Todo = []string{}
 	}
 	for _, r := range user.Rights() {
-		if a.May(r) {
+		if a.HasRight(r) {
 			out.Rights = append(out.Rights, r)
 		}
 	}
@@ -369,7 +369,7 @@ func sessionsOf(list []user.Session, currentID string) []Session {
 // person at the keyboard must authenticate again.
 func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
 	if caller := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && caller.Session != nil &&
-		caller.Session.Stale {
+		caller.Session.AuthStale {
 		ro.Core.Users.Lock(caller.Session)
 		_, w := humago.Unwrap(ctx)
 		Refuse(w, Problemf(CodeLocked, "enter the password or a one-time code, and try again",

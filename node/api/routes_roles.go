@@ -19,7 +19,7 @@ func roleRoutes(router *Router) {
 		Method:  "GET",
 		Path:    RouteRoles,
 		ID:      "roles",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What each role may do, and what is asked of logins",
 	}, func(context.Context, *NoInput) (RoleList, error) {
 		out := RoleList{

@@ -22,7 +22,7 @@ func userRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteUsers,
 		ID:      "users",
-		Need:    user.RightPeople,
+		Need:    user.RightListUsers,
 		Summary: "Everybody who has an account here",
 	}, func(context.Context, *NoInput) ([]User, error) {
 		list, err := users.Accounts()
@@ -56,7 +56,7 @@ func userRoutes(r *Router) {
 			}
 			add = users.AddSoleOfficer
 		}
-		a, password, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone},
+		a, password, err := add(ctx, user.Profile{Name: u.Name, FullName: u.FullName, Unit: u.Unit, Phone: u.Phone},
 			u.Roles,
 			u.Until, u.Groups...)
 		if err != nil {
@@ -155,7 +155,7 @@ func userSessionRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteUserSessions,
 		ID:      "user-sessions",
-		Need:    user.RightPeople,
+		Need:    user.RightListUsers,
 		Summary: "Where somebody is logged in",
 	}, func(_ context.Context, in *userNumberInput) ([]Session, error) {
 		list, err := users.Sessions(in.Number)
@@ -171,7 +171,7 @@ func userSessionRoutes(r *Router) {
 		if err := checkCanManageAccount(ctx, users, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, accountProblem(users.EndAll(ctx, in.Number))
+		return struct{}{}, accountProblem(users.EndAllSessions(ctx, in.Number))
 	})
 }
 
@@ -204,7 +204,7 @@ func accessRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteUserGroups,
 		ID:      "groups",
-		Need:    user.RightPeople,
+		Need:    user.RightListUsers,
 		Summary: "The groups of people",
 	}, func(context.Context, *NoInput) ([]user.Group, error) {
 		return users.Groups()
@@ -240,7 +240,7 @@ func accessRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteAdmissions,
 		ID:      "admissions",
-		Need:    user.RightPeople,
+		Need:    user.RightListUsers,
 		Summary: "Who of the sites above may come in",
 	}, func(context.Context, *NoInput) ([]user.Admission, error) {
 		return users.Admissions()
@@ -279,7 +279,7 @@ func accessRoutes(r *Router) {
 		Method:  "GET",
 		Path:    RouteDirectories,
 		ID:      "directories",
-		Need:    user.RightPeople,
+		Need:    user.RightListUsers,
 		Summary: "The LDAP server and the OpenID provider that people may come from",
 	}, func(context.Context, *NoInput) (idp.Directories, error) {
 		return users.Directories()
@@ -301,7 +301,7 @@ func accessRoutes(r *Router) {
 
 // buildUserChange merges the requested changes with the account's unchanged profile fields.
 func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Change, error) {
-	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.DisabledReason}
+	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, DisabledReason: u.DisabledReason}
 	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}
@@ -310,7 +310,7 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 		return c, err
 	}
 	p := a.Profile
-	for _, x := range []struct{ to, from *string }{{&p.Full, u.FullName}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
+	for _, x := range []struct{ to, from *string }{{&p.FullName, u.FullName}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
 		if x.from != nil {
 			*x.to = *x.from
 		}
@@ -324,7 +324,7 @@ func userOf(a *user.Account) User {
 		Number:              a.Number,
 		Revision:            a.Revision,
 		Name:                a.Name,
-		FullName:            a.Full,
+		FullName:            a.FullName,
 		Unit:                a.Unit,
 		Phone:               a.Phone,
 		Roles:               a.Roles,
@@ -355,7 +355,7 @@ func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 			return Problemf(CodeNotAllowed, "ask somebody of this site",
 				"a visitor cannot manage an account of the role %s: it would outlast the admission", r)
 		}
-		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {
+		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.HasRight(user.RightRoles) {
 			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
 				"you cannot manage an account of the role %s: that role supervises yours", r)
 		}

@@ -313,7 +313,7 @@ func TestATokenEndsWithWhatItStandsFor(t *testing.T) {
 	if code, _ := d.call("DELETE", strings.Replace(api.RouteToken, "{id}", list[0].ID, 1), nil, nil); code != 200 {
 		t.Errorf("ending a token: %d", code)
 	}
-	if err := d.people.EndAll(t.Context(), 1); err != nil {
+	if err := d.people.EndAllSessions(t.Context(), 1); err != nil {
 		t.Fatal(err)
 	}
 	for _, token := range []api.Token{first, second} {

@@ -96,12 +96,12 @@ func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.C
 			a.Roles |= 1 << i
 		}
 	}
-	who := strings.TrimSpace(s.Account.Name + " " + s.Account.Full)
+	who := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
 	for _, role := range s.Account.SiteRoles() { // the entry has bits only for built-in roles
 		who += " [" + string(role) + "]"
 	}
-	if s.Token != "" {
-		who += " by token " + s.Token
+	if s.TokenName != "" {
+		who += " by token " + s.TokenName
 	}
 	return r.WithActor(ctx, a, who+fromSeparator+s.From)
 }

@@ -35,13 +35,13 @@ func TestSessionsAreEndedByTheirOwnerAndWithTheAccount(t *testing.T) {
 	s, ctx := open(t), t.Context()
 	desk, laptop := s.hire("li", RoleDuty), s.knock("li").Token
 	s.hire("xu", RoleDuty)
-	if s.End(ctx, 2, s.me(laptop).ID) == nil {
+	if s.EndSession(ctx, 2, s.me(laptop).ID) == nil {
 		t.Error("somebody ends another's session")
 	}
-	if s.must(s.End(ctx, 1, s.me(laptop).ID)); !s.ended(laptop) || s.ended(desk) {
+	if s.must(s.EndSession(ctx, 1, s.me(laptop).ID)); !s.ended(laptop) || s.ended(desk) {
 		t.Error("the owner has ended the wrong one")
 	}
-	if _, err := s.Update(ctx, 1, Change{Stopped: new("has left")}); err != nil || !s.ended(desk) {
+	if _, err := s.Update(ctx, 1, Change{DisabledReason: new("has left")}); err != nil || !s.ended(desk) {
 		t.Errorf("a session outlives its account: %v", err)
 	}
 }

@@ -23,7 +23,7 @@ func (svc *Service) AuditNameResolver() func(object string) string {
 		var n uint32
 		if _, err := fmt.Sscanf(object, "user %d", &n); err == nil && names[n] == "" {
 			a, _ := svc.Account(n) // a refused command may name an account that never existed
-			names[n] = strings.TrimSpace(a.Name + " " + a.Full)
+			names[n] = strings.TrimSpace(a.Name + " " + a.FullName)
 		}
 		return names[n]
 	}
@@ -148,9 +148,9 @@ func (c *accountCommand) auditText() string {
 	if c.Source != "" {
 		parts = append(parts, "from "+c.Source)
 	}
-	if c.Stopped != nil && *c.Stopped != "" {
-		parts = append(parts, "stopped: "+*c.Stopped)
-	} else if c.Stopped != nil {
+	if c.DisabledReason != nil && *c.DisabledReason != "" {
+		parts = append(parts, "stopped: "+*c.DisabledReason)
+	} else if c.DisabledReason != nil {
 		// The account was enabled again.
 		parts = append(parts, "goes on")
 	}
@@ -174,11 +174,11 @@ func (c *proofCommand) auditText() string {
 		return "password changed"
 	case c.Add != nil:
 		return "second factor added: " + c.Add.Kind
-	case c.Drop != "":
+	case c.RemoveFactorID != "":
 		return "second factor removed"
 	case c.Recovery != nil:
 		return "new recovery codes"
-	case c.Key != nil:
+	case c.SigningKey != nil:
 		return "signing key made"
 	case c.UsedRecoveryCode != nil:
 		return "recovery code used"

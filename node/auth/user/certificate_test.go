@@ -39,7 +39,7 @@ func TestACertificateIsASecondFactorAndNoFirst(t *testing.T) {
 		if _, err := s.CertificateSession(lost); err == nil {
 			t.Error("it opens without the password")
 		}
-		s.must(s.Unbind(ctx, s.me(token), s.me(token).Account.Factors[0].ID))
+		s.must(s.UnbindFactor(ctx, s.me(token), s.me(token).Account.Factors[0].ID))
 		if opens(lost) || !opens(kept) {
 			t.Error("the revoked one opens, or the other does not")
 		}
@@ -57,10 +57,10 @@ func TestAProgramsCertificateIsNoSecretAndEnds(t *testing.T) {
 		if s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightAudit}, c) == nil {
 			t.Error("a right that its owner has not was given")
 		}
-		if s.GrantCertificate(t.Context(), 1, "", []Right{RightLook}, c) == nil {
+		if s.GrantCertificate(t.Context(), 1, "", []Right{RightViewSite}, c) == nil {
 			t.Error("without a name it would pass for its owner")
 		}
-		s.must(s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightLook}, c))
+		s.must(s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightViewSite}, c))
 		if _, err := s.CertificateSession(c); err != nil || !s.ended("certificate "+string(c.Raw())) {
 			t.Errorf("shown with its key: %v; or it opens as a bearer's secret", err)
 		}

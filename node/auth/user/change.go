@@ -22,13 +22,13 @@ func NumberOf(object string) (n uint32) {
 func ParseChange(text string) (c Change) {
 	text, reason, stopped := strings.Cut(text, "stopped: ")
 	if stopped {
-		c.Stopped = new(strings.TrimSuffix(reason, ", another end"))
+		c.DisabledReason = new(strings.TrimSuffix(reason, ", another end"))
 	}
 	currentList := ""
 	for item := range strings.SplitSeq(text, ", ") {
 		switch first, rest, _ := strings.Cut(item, " "); {
 		case item == "goes on":
-			c.Stopped = new("")
+			c.DisabledReason = new("")
 			currentList = ""
 		case item == "" || item == "another end" || first == "from" && rest != "":
 			currentList = ""

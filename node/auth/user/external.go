@@ -147,7 +147,7 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.
 			"source", source, "name", p.Name, "groups", p.Groups)
 		return nil, failGroup
 	}
-	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, Full: p.FullName, Unit: p.Unit}, p.Subject,
+	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, FullName: p.FullName, Unit: p.Unit}, p.Subject,
 		accountCommand{Source: source, Groups: groupNames})
 }
 

@@ -111,7 +111,7 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &server}))
 
 	token := s.knock("wu").Token
-	if me := s.me(token); me.Account.Full != "吴倩" || !slices.Equal(me.Account.Roles, []Role{RoleDuty}) ||
+	if me := s.me(token); me.Account.FullName != "吴倩" || !slices.Equal(me.Account.Roles, []Role{RoleDuty}) ||
 		!slices.Equal(me.Todo, []string{TodoFactor}) {
 		t.Errorf("%+v", me)
 	}

@@ -75,13 +75,13 @@ func (svc *Service) bindFactor(
 	return codes, nil
 }
 
-// Unbind removes a second factor. The last one cannot be removed, because the account would be left with a single
+// UnbindFactor removes a second factor. The last one cannot be removed, because the account would be left with a single
 // factor.
-func (svc *Service) Unbind(ctx context.Context, s *Session, id string) error {
+func (svc *Service) UnbindFactor(ctx context.Context, s *Session, id string) error {
 	if !slices.ContainsFunc(s.Account.Factors, func(f Factor) bool { return f.ID == id }) {
 		return refuse(codeMissing, "there is no such factor")
 	}
-	_, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, Drop: id})
+	_, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, RemoveFactorID: id})
 	return err
 }
 

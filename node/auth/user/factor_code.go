@@ -19,7 +19,7 @@ type Offer struct {
 	Secret string // the same secret, for manual entry
 }
 
-// OfferFactor generates a secret. Nothing is stored until Bind is called.
+// OfferFactor generates a secret. Nothing is stored until BindFactor is called.
 func (svc *Service) OfferFactor(s *Session, kind string) (Offer, error) {
 	if kind != FactorTOTP && kind != FactorSM3 {
 		return Offer{}, invalidf("there is no factor %q: want %s or %s", kind, FactorTOTP, FactorSM3)
@@ -32,8 +32,8 @@ func (svc *Service) OfferFactor(s *Session, kind string) (Offer, error) {
 	}, nil
 }
 
-// Bind stores an offered factor if firstCode is valid. It returns new recovery codes if the account has none.
-func (svc *Service) Bind(ctx context.Context, s *Session, o Offer, name, firstCode string) ([]string, error) {
+// BindFactor stores an offered factor if firstCode is valid. It returns new recovery codes if the account has none.
+func (svc *Service) BindFactor(ctx context.Context, s *Session, o Offer, name, firstCode string) ([]string, error) {
 	secret, err := base32.StdEncoding.DecodeString(strings.ToUpper(o.Secret))
 	if err != nil || len(secret) != secretBytes {
 		return nil, invalidf("the secret is not one that was offered")
@@ -45,8 +45,8 @@ func (svc *Service) Bind(ctx context.Context, s *Session, o Offer, name, firstCo
 	return svc.bindFactor(ctx, s, o.Kind, name, secret, step)
 }
 
-// Answer performs the second step of a login with a one-time code or a recovery code.
-func (svc *Service) Answer(ctx context.Context, ticket, given string, from netip.Addr) (LoginResult, error) {
+// LoginWithCode performs the second step of a login with a one-time code or a recovery code.
+func (svc *Service) LoginWithCode(ctx context.Context, ticket, given string, from netip.Addr) (LoginResult, error) {
 	return svc.finishLogin(ctx, ticket, from, svc.codeCheck(given))
 }
 

@@ -12,7 +12,7 @@ type Group struct {
 	Name     string   `json:"name"`
 	Roles    []Role   `json:"roles"`
 	External string   `json:"external,omitempty"` // directory group whose members are members of this group
-	Networks []string `json:"networks,omitempty"` // alerts about these networks count as the members' own; see RightOwn
+	Networks []string `json:"networks,omitempty"` // alerts about these networks count as the members' own; see RightOwnAlerts
 }
 
 const (

@@ -201,7 +201,7 @@ func (svc *Service) continueLogin(
 	if err != nil {
 		return LoginResult{}, err
 	}
-	out := LoginResult{FullName: account.Full, LastLogin: account.Seen, From: account.From}
+	out := LoginResult{FullName: account.FullName, LastLogin: account.Seen, From: account.From}
 	if len(a.Factors) == 0 {
 		svc.throttle.reset(a.Number)
 		out.Token, err = svc.beginSession(ctx, a, from.String(), firstFactor, time.Now())

@@ -93,7 +93,7 @@ func TestGroupsGiveRolesButNoOffice(t *testing.T) {
 	}
 	s.must(errors.Join(member(1, "night"), member(2, "night")))
 	analysts := Group{Name: "night", Roles: []Role{RoleAnalyst}}
-	if err := s.SetGroup(ctx, analysts); err == nil || May(s.me(s.knock("li").Token).Account.Roles, RightRaw) {
+	if err := s.SetGroup(ctx, analysts); err == nil || RolesGrant(s.me(s.knock("li").Token).Account.Roles, RightRaw) {
 		t.Errorf("the auditor's group was given a role: %v", err)
 	}
 	s.must(errors.Join(member(2), s.SetGroup(ctx, analysts)))
@@ -104,7 +104,7 @@ func TestGroupsGiveRolesButNoOffice(t *testing.T) {
 	if roles := s.me(token).Account.Roles; !slices.Equal(roles, []Role{RoleDuty, RoleAnalyst}) {
 		t.Errorf("a member has %v", roles)
 	}
-	if s.must(s.RemoveGroup(ctx, "night")); !s.ended(token) || May(s.me(s.knock("li").Token).Account.Roles, RightRaw) {
+	if s.must(s.RemoveGroup(ctx, "night")); !s.ended(token) || RolesGrant(s.me(s.knock("li").Token).Account.Roles, RightRaw) {
 		t.Error("a role has outlived its group")
 	}
 }
@@ -139,7 +139,7 @@ func TestWhoKnowsOnlyThePasswordDoesNotRiseWithTheAccount(t *testing.T) {
 	ticket := s.knock("li").Ticket
 	_, err := s.Reset(t.Context(), 1)
 	s.must(err)
-	if _, err := s.Answer(t.Context(), ticket, recovery[0], office); !errors.Is(err, ErrNoSession) {
+	if _, err := s.LoginWithCode(t.Context(), ticket, recovery[0], office); !errors.Is(err, ErrNoSession) {
 		t.Errorf("a ticket from before the reset: %v", err)
 	}
 	if a, err := s.Account(1); err != nil || a.Recovery != 0 {
@@ -154,7 +154,7 @@ func TestTimeEndsProofsFirstPasswordsAndUnusedAccounts(t *testing.T) {
 		_, first, err := s.Add(t.Context(), Profile{Name: "xu"}, []Role{RoleDuty}, time.Time{})
 		s.must(err)
 		for _, want := range []bool{false, true} {
-			if <-time.After(9 * time.Minute); s.me(token).Stale != want {
+			if <-time.After(9 * time.Minute); s.me(token).AuthStale != want {
 				t.Errorf("want stale: %t", want)
 			}
 		}
@@ -176,10 +176,10 @@ func TestWhatIsUsedUpWithoutAMajorityStaysUsedUp(t *testing.T) {
 	token := s.hire("li", RoleDuty)
 	_, recovery := s.factor(token, FactorTOTP)
 	s.readOnly = true
-	_, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0], office)
+	_, err := s.LoginWithCode(ctx, s.knock("li").Ticket, recovery[0], office)
 	s.must(errors.Join(err, s.Logout(ctx, token)))
 	holds := func(where string) {
-		if _, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0],
+		if _, err := s.LoginWithCode(ctx, s.knock("li").Ticket, recovery[0],
 			office); !is[*DeniedError](err) || !s.ended(token) {
 			t.Errorf("%s: the code again: %v; the session has ended: %t", where, err, s.ended(token))
 		}

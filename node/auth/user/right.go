@@ -7,19 +7,19 @@ type Right string
 
 // Rights.
 const (
-	RightLook     Right = "look"     // view the site, its links and statistics, but no alert details
-	RightAlerts   Right = "alerts"   // read alerts and search
-	RightTriage   Right = "triage"   // claim alerts, mark them as false positives, hand them over
-	RightRaw      Right = "raw"      // packets, payload excerpts, masked values
-	RightPolicies Right = "policies" // read policies and rules
-	RightIssue    Right = "issue"    // issue and withdraw policies
-	RightSites    Right = "sites"    // invite, approve, revoke sites
-	RightSystem   Right = "system"   // nodes, backups, replays, limits
-	RightUsers    Right = "users"    // add, change and stop accounts
-	RightRoles    Right = "roles"    // set the login rules, and approve actions that need an approver
-	RightAudit    Right = "audit"    // read, check and export the audit
-	RightPeople   Right = "people"   // list accounts
-	RightOwn      Right = "own"      // read the alerts about the networks of one's groups
+	RightViewSite  Right = "look"     // view the site, its links and statistics, but no alert details
+	RightAlerts    Right = "alerts"   // read alerts and search
+	RightTriage    Right = "triage"   // claim alerts, mark them as false positives, hand them over
+	RightRaw       Right = "raw"      // packets, payload excerpts, masked values
+	RightPolicies  Right = "policies" // read policies and rules
+	RightIssue     Right = "issue"    // issue and withdraw policies
+	RightSites     Right = "sites"    // invite, approve, revoke sites
+	RightSystem    Right = "system"   // nodes, backups, replays, limits
+	RightUsers     Right = "users"    // add, change and stop accounts
+	RightRoles     Right = "roles"    // set the login rules, and approve actions that need an approver
+	RightAudit     Right = "audit"    // read, check and export the audit
+	RightListUsers Right = "people"   // list accounts
+	RightOwnAlerts Right = "own"      // read the alerts about the networks of one's groups
 	// work on incidents, warnings and tickets: all with RightAlerts, otherwise those of one's unit
 	RightCases Right = "cases"
 )
@@ -27,8 +27,8 @@ const (
 // Rights lists all rights.
 func Rights() []Right {
 	return []Right{
-		RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightIssue, RightSites,
-		RightSystem, RightUsers, RightRoles, RightAudit, RightPeople, RightOwn, RightCases,
+		RightViewSite, RightAlerts, RightTriage, RightRaw, RightPolicies, RightIssue, RightSites,
+		RightSystem, RightUsers, RightRoles, RightAudit, RightListUsers, RightOwnAlerts, RightCases,
 	}
 }
 
@@ -56,26 +56,26 @@ func Roles() []Role {
 func (r Role) Rights() []Right {
 	switch r {
 	case RoleSystem:
-		return []Right{RightLook, RightPolicies, RightSites, RightSystem, RightUsers, RightPeople}
+		return []Right{RightViewSite, RightPolicies, RightSites, RightSystem, RightUsers, RightListUsers}
 	case RoleSecurity:
-		return []Right{RightLook, RightAlerts, RightPolicies, RightIssue, RightRoles, RightPeople}
+		return []Right{RightViewSite, RightAlerts, RightPolicies, RightIssue, RightRoles, RightListUsers}
 	case RoleAuditor:
 		return []Right{RightAudit}
 	case RoleDuty:
-		return []Right{RightLook, RightAlerts, RightTriage, RightPolicies, RightCases}
+		return []Right{RightViewSite, RightAlerts, RightTriage, RightPolicies, RightCases}
 	case RoleAnalyst:
-		return []Right{RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightCases}
+		return []Right{RightViewSite, RightAlerts, RightTriage, RightRaw, RightPolicies, RightCases}
 	case RoleLeader:
-		return []Right{RightLook, RightAlerts, RightCases}
+		return []Right{RightViewSite, RightAlerts, RightCases}
 	case RoleUnit:
-		return []Right{RightOwn, RightCases}
+		return []Right{RightOwnAlerts, RightCases}
 	}
 	return nil
 }
 
-// May reports whether one of the built-in roles grants right. For a user, call [Account.May], which also covers
+// RolesGrant reports whether one of the built-in roles grants right. For a user, call [Account.May], which also covers
 // site-defined roles.
-func May(roles []Role, right Right) bool {
+func RolesGrant(roles []Role, right Right) bool {
 	return slices.ContainsFunc(roles, func(r Role) bool { return slices.Contains(r.Rights(), right) })
 }
 

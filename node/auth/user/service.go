@@ -27,7 +27,7 @@ type Config struct {
 	Rules  Rules        // used until the site sets its own
 	Logger *slog.Logger // nil = discard
 	// waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
-	Settle        func(ctx context.Context)
+	WaitApplied   func(ctx context.Context)
 	HashMemoryKiB uint32 // memory cost of a password hash; 0 = 32 MiB
 
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
@@ -113,10 +113,10 @@ func (svc *Service) Site() identity.Site { return svc.cfg.Site }
 
 // Profile holds a user's personal details.
 type Profile struct {
-	Name  string `json:"name"` // login name
-	Full  string `json:"full,omitempty"`
-	Unit  string `json:"unit,omitempty"`
-	Phone string `json:"phone,omitempty"`
+	Name     string `json:"name"` // login name
+	FullName string `json:"full,omitempty"`
+	Unit     string `json:"unit,omitempty"`
+	Phone    string `json:"phone,omitempty"`
 }
 
 // Account is the decrypted view of a user's account.
@@ -166,7 +166,7 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Roles:    a.roles(),
 		Made:     timeFromNanos(a.CreatedAt),
 		Until:    timeFromNanos(a.Until),
-		Stopped:  a.Stopped,
+		Stopped:  a.DisabledReason,
 		Locked:   timeFromNanos(a.LockedUntil),
 		Fresh:    a.MustChangePassword,
 		Password: timeFromNanos(a.Set),
@@ -184,7 +184,7 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 	if err != nil {
 		return out, fmt.Errorf("read the profile of account %d: %w", a.Number, err)
 	}
-	if from, err := svc.cfg.Sealer.Open(nil, a.From, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, a.LastLoginFrom, []byte(fromContext)); err == nil {
 		out.From = string(from)
 	}
 	for _, f := range a.Factors {
@@ -238,12 +238,12 @@ func (svc *Service) AccountByName(name string) (Account, error) {
 
 // Change describes an update of an account. Nil fields are left unchanged.
 type Change struct {
-	IfRevision uint32 // expected revision (optimistic locking); 0: any
-	Profile    *Profile
-	Roles      []Role
-	Groups     []string
-	Until      *time.Time
-	Stopped    *string
+	IfRevision     uint32 // expected revision (optimistic locking); 0: any
+	Profile        *Profile
+	Roles          []Role
+	Groups         []string
+	Until          *time.Time
+	DisabledReason *string
 }
 
 // Add creates an account that expires at until, or never if until is zero. It returns the account and its first
@@ -310,7 +310,7 @@ func checkName(name string) error {
 }
 
 func (p *Profile) check() error {
-	if len(p.Full) > 384 || len(p.Unit)+len(p.Phone) > 1024 {
+	if len(p.FullName) > 384 || len(p.Unit)+len(p.Phone) > 1024 {
 		return invalidf("the full name has at most 384 bytes, unit and telephone 1024")
 	}
 	return checkName(p.Name)
@@ -329,12 +329,12 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
 	cmd := accountCommand{
-		Number:      number,
-		IfRevision:  c.IfRevision,
-		Roles:       c.Roles,
-		Groups:      c.Groups,
-		Stopped:     c.Stopped,
-		Constraints: constraints,
+		Number:         number,
+		IfRevision:     c.IfRevision,
+		Roles:          c.Roles,
+		Groups:         c.Groups,
+		DisabledReason: c.DisabledReason,
+		Constraints:    constraints,
 	}
 	if c.Profile != nil {
 		c.Profile.Name = old.Name // immutable, because sessions, tokens and the audit identify users by it
@@ -413,8 +413,8 @@ func (svc *Service) propose(ctx context.Context, kind uint16, body any) (uint32,
 	if err != nil {
 		return 0, err
 	}
-	if svc.cfg.Settle != nil {
-		svc.cfg.Settle(ctx)
+	if svc.cfg.WaitApplied != nil {
+		svc.cfg.WaitApplied(ctx)
 	}
 	return decodeNumber(v), nil
 }

@@ -90,7 +90,7 @@ func (s *site) factor(token, kind string) (func() string, []string) {
 		s.t.Fatal(err)
 	}
 	now := func() string { return otpCode(kind, secret, time.Now().Unix()/30) }
-	recovery, err := s.Bind(s.t.Context(), me, offer, "telephone", now())
+	recovery, err := s.BindFactor(s.t.Context(), me, offer, "telephone", now())
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ const good = "Lan tai 7 Feng"
 func TestFromTheFirstPasswordToAFactorAndBackIn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := open(t), t.Context()
-		a, first, err := s.Add(ctx, Profile{Name: "Chen", Full: "陈志远", Unit: "值班室"}, []Role{RoleDuty}, time.Time{})
+		a, first, err := s.Add(ctx, Profile{Name: "Chen", FullName: "陈志远", Unit: "值班室"}, []Role{RoleDuty}, time.Time{})
 		if err != nil || a.Number != 1 {
 			t.Fatalf("%+v, %v", a, err)
 		}
@@ -144,15 +144,15 @@ func TestFromTheFirstPasswordToAFactorAndBackIn(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			in, err := s.Answer(ctx, w.Ticket, given, office)
+			in, err := s.LoginWithCode(ctx, w.Ticket, given, office)
 			if err != nil || in.Token == "" {
 				t.Fatalf("answer %d: %+v, %v", i, in, err)
 			}
 			var no *DeniedError
-			if _, err := s.Answer(ctx, again.Ticket, given, office); !errors.As(err, &no) {
+			if _, err := s.LoginWithCode(ctx, again.Ticket, given, office); !errors.As(err, &no) {
 				t.Errorf("answer %d was good twice: %v", i, err)
 			}
-			if _, err := s.Answer(ctx, w.Ticket, given, office); !errors.Is(err, ErrNoSession) {
+			if _, err := s.LoginWithCode(ctx, w.Ticket, given, office); !errors.Is(err, ErrNoSession) {
 				t.Errorf("a ticket was good twice: %v", err)
 			}
 		}
@@ -266,7 +266,7 @@ func TestPeopleGetInWithoutAMajority(t *testing.T) {
 		if w, err = s.login("fang", first, office); err != nil {
 			t.Fatal(err)
 		}
-		if w, err = s.Answer(ctx, w.Ticket, now(), office); err != nil {
+		if w, err = s.LoginWithCode(ctx, w.Ticket, now(), office); err != nil {
 			t.Fatal(err)
 		}
 		if me, err := s.Session(w.Token, true); err != nil || me.Account.Name != "fang" {
@@ -294,7 +294,7 @@ func TestATokenDoesWhatItNamesWhileItsOwnerMay(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if me, err := s.Session(token, true); err != nil || me.Token != "backup" || len(me.TokenRights) != 1 {
+		if me, err := s.Session(token, true); err != nil || me.TokenName != "backup" || len(me.TokenRights) != 1 {
 			t.Errorf("%+v, %v", me, err)
 		}
 		<-time.After(61 * time.Minute)

@@ -26,17 +26,17 @@ const (
 
 // Session is the login of a user, or of a program that acts for a user.
 type Session struct {
-	ID      string // public identifier for lists; not the secret token
-	Account Account
-	Began   time.Time
-	Until   time.Time
-	From    string
-	Factors string
-	Todo    []string
-	Locked  bool // a factor is required to continue
-	Stale   bool // the last authentication is too old for sensitive actions
-	// Token is the name of the API token, not its secret. It is empty for a user's login.
-	Token       string
+	ID        string // public identifier for lists; not the secret token
+	Account   Account
+	Began     time.Time
+	Until     time.Time
+	From      string
+	Factors   string
+	Todo      []string
+	Locked    bool // a factor is required to continue
+	AuthStale bool // the last authentication is too old for sensitive actions
+	// TokenName is the name of the API token, not its secret. It is empty for a user's login.
+	TokenName   string
 	TokenRights []Right // the rights that a token is limited to
 
 	digest [32]byte
@@ -214,7 +214,7 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	out.Stale = now.Sub(last.authenticated) > recentAuthWindow
+	out.AuthStale = now.Sub(last.authenticated) > recentAuthWindow
 	out.Locked = !known || now.Sub(last.lastUsed) > time.Duration(svc.Rules().IdleMinutes)*time.Minute
 	if isActivity && !out.Locked {
 		svc.sessions.markActive(digest, now)
@@ -251,7 +251,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 
 // checkActive returns an error if the account is disabled or has expired.
 func checkActive(a *storedAccount, now time.Time) error {
-	if a.Stopped != "" || a.Until != 0 && a.Until <= now.UnixNano() {
+	if a.DisabledReason != "" || a.Until != 0 && a.Until <= now.UnixNano() {
 		return errInactive
 	}
 	return nil
@@ -276,7 +276,7 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 		Account:     account,
 		Began:       timeFromNanos(r.CreatedAt),
 		Until:       timeFromNanos(r.Until),
-		Token:       r.Name,
+		TokenName:   r.Name,
 		TokenRights: r.Rights,
 		Factors:     r.credentialKind(),
 	}, nil
@@ -337,8 +337,8 @@ func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, 
 	return a, list, nil
 }
 
-// End ends the user's session with the given ID.
-func (svc *Service) End(ctx context.Context, user uint32, id string) error {
+// EndSession ends the user's session with the given ID.
+func (svc *Service) EndSession(ctx context.Context, user uint32, id string) error {
 	_, list, err := svc.activeSessions(user, time.Now())
 	if err != nil {
 		return err
@@ -354,8 +354,8 @@ func (svc *Service) End(ctx context.Context, user uint32, id string) error {
 // sessionID returns the public ID of a session or token, which does not reveal its secret.
 func sessionID(digest [32]byte) string { return base64.RawURLEncoding.EncodeToString(digest[:9]) }
 
-// EndAll ends all sessions of a user.
-func (svc *Service) EndAll(ctx context.Context, user uint32) error {
+// EndAllSessions ends all sessions of a user.
+func (svc *Service) EndAllSessions(ctx context.Context, user uint32) error {
 	_, err := svc.propose(ctx, KindSession, sessionCommand{User: user})
 	return err
 }
@@ -367,7 +367,7 @@ func (svc *Service) Tokens(user uint32) ([]Session, error) {
 	for _, t := range list {
 		out = append(out, Session{
 			ID:          sessionID(t.digest),
-			Token:       t.Name,
+			TokenName:   t.Name,
 			TokenRights: t.Rights,
 			Began:       timeFromNanos(t.CreatedAt),
 			Until:       timeFromNanos(t.Until),
@@ -419,11 +419,11 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 		return invalidf("tokens are for the site's own accounts: one of this would outlast the word of who vouches for it")
 	}
 	if slices.Contains(t.Rights, RightUsers) { // managing accounts requires listing them
-		t.Rights = union(t.Rights, []Right{RightPeople})
+		t.Rights = union(t.Rights, []Right{RightListUsers})
 	}
 	owner := Account{Roles: a.roles(), granted: svc.siteRoleRights(a.roles())}
 	for _, r := range t.Rights {
-		if !owner.May(r) {
+		if !owner.HasRight(r) {
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}

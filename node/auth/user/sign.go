@@ -37,7 +37,7 @@ func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind
 // Sign signs a statement with the user's personal key. The caller must have checked that the session's roles allow the
 // user to sign it.
 func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.Statement) (*signature.Signature, error) {
-	if s == nil || s.Token != "" {
+	if s == nil || s.TokenName != "" {
 		return nil, ErrNotEntitled
 	}
 	now := time.Now()
@@ -64,7 +64,7 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		Statement: statement,
 		Site:      svc.cfg.Site,
 		Name:      s.Account.Name,
-		Full:      s.Account.Full,
+		Full:      s.Account.FullName,
 		Unit:      s.Account.Unit,
 		At:        now,
 	}, key, svc.cfg.Signer)
@@ -73,8 +73,8 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 // signingKey returns an account's decrypted signing key, and generates one on first use.
 func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto.PrivateKey, error) {
 	aad := fmt.Appendf(nil, "fengsui user signing key v1 %d", a.Number)
-	if a.Key != nil {
-		plain, err := svc.cfg.Sealer.Open(nil, a.Key, aad)
+	if a.SigningKey != nil {
+		plain, err := svc.cfg.Sealer.Open(nil, a.SigningKey, aad)
 		if err != nil {
 			return nil, err
 		}
@@ -90,6 +90,6 @@ func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto
 		return nil, err
 	}
 	defer clear(plain)
-	_, err = svc.propose(ctx, KindProof, proofCommand{Number: a.Number, Key: svc.cfg.Sealer.Seal(nil, plain, aad)})
+	_, err = svc.propose(ctx, KindProof, proofCommand{Number: a.Number, SigningKey: svc.cfg.Sealer.Seal(nil, plain, aad)})
 	return key, err
 }

@@ -45,7 +45,7 @@ func TestASignatureTakesTheSecondFactorAndOutlivesTheOffice(t *testing.T) {
 		sign("having lost the role in the middle of a call", ErrNotEntitled)
 		_, err = s.Reset(t.Context(), me.Account.Number)
 		s.must(err)
-		if a, _ := s.loadAccount(me.Account.Number); a.Key != nil {
+		if a, _ := s.loadAccount(me.Account.Number); a.SigningKey != nil {
 			t.Error("who resets an account could sign with its key")
 		}
 

@@ -49,19 +49,19 @@ func (r Role) IsBuiltIn() bool { return slices.Contains(Roles(), r) }
 // SiteRoleRights lists the rights that a site-defined role may have. The other rights are reserved for the three
 // administrative roles.
 func SiteRoleRights() []Right {
-	return []Right{RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightPeople, RightOwn, RightCases}
+	return []Right{RightViewSite, RightAlerts, RightTriage, RightRaw, RightPolicies, RightListUsers, RightOwnAlerts, RightCases}
 }
 
 // prerequisites returns the rights of which a role needs at least one in addition to r. A user must be able to see the
 // data to act on it.
 func (r Right) prerequisites() []Right {
 	switch r {
-	case RightAlerts, RightPolicies, RightPeople:
-		return []Right{RightLook}
+	case RightAlerts, RightPolicies, RightListUsers:
+		return []Right{RightViewSite}
 	case RightTriage, RightRaw:
 		return []Right{RightAlerts}
 	case RightCases:
-		return []Right{RightAlerts, RightOwn}
+		return []Right{RightAlerts, RightOwnAlerts}
 	}
 	return nil
 }
@@ -179,9 +179,9 @@ func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(ro
 // SiteRoles returns those of the account's roles that its site has defined.
 func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
 
-// May reports whether one of the account's roles grants right.
-func (a *Account) May(right Right) bool {
-	return May(a.Roles, right) || slices.Contains(a.granted, right)
+// HasRight reports whether one of the account's roles grants right.
+func (a *Account) HasRight(right Right) bool {
+	return RolesGrant(a.Roles, right) || slices.Contains(a.granted, right)
 }
 
 // siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor gets none, because a node

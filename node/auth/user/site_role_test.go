@@ -27,7 +27,7 @@ func expect(t *testing.T, err error, want string) {
 
 func TestBadSiteRolesAreRefused(t *testing.T) {
 	s, _ := withDocuments(t)
-	look := []Right{RightLook}
+	look := []Right{RightViewSite}
 	for _, c := range []struct {
 		role SiteRole
 		want string
@@ -38,15 +38,15 @@ func TestBadSiteRolesAreRefused(t *testing.T) {
 		{SiteRole{Role: "a, system", Rights: look}, "letters, digits"},
 		{SiteRole{Role: "a"}, "needs a right"},
 		{SiteRole{Role: "a", Rights: []Right{"fly"}}, "there is no right"},
-		{SiteRole{Role: "a", Rights: []Right{RightLook, RightRaw}}, "beside it: alerts"},
+		{SiteRole{Role: "a", Rights: []Right{RightViewSite, RightRaw}}, "beside it: alerts"},
 		{SiteRole{Role: "a", Rights: look, Description: strings.Repeat("长", 201)}, "at most 200"},
 	} {
 		expect(t, s.SetRole(t.Context(), c.role), c.want)
 	}
 	// whatever only administrators and auditors have stays theirs, but for seeing who has an account
 	for _, right := range Rights() {
-		if !May([]Role{RoleDuty, RoleAnalyst, RoleLeader, RoleUnit}, right) && right != RightPeople {
-			expect(t, s.SetRole(t.Context(), SiteRole{Role: "a", Rights: []Right{RightLook, right}}), "stays with")
+		if !RolesGrant([]Role{RoleDuty, RoleAnalyst, RoleLeader, RoleUnit}, right) && right != RightListUsers {
+			expect(t, s.SetRole(t.Context(), SiteRole{Role: "a", Rights: []Right{RightViewSite, right}}), "stays with")
 		}
 	}
 	for i := range siteRolesMax {
@@ -58,11 +58,11 @@ func TestBadSiteRolesAreRefused(t *testing.T) {
 func TestAnEarlierReleaseGrantsNothingForASiteRole(t *testing.T) {
 	s, earlier := withDocuments(t)
 	ctx := t.Context()
-	expect(t, s.SetRole(ctx, SiteRole{Role: "取证", Rights: []Right{RightLook, RightAlerts, RightRaw}}), "")
+	expect(t, s.SetRole(ctx, SiteRole{Role: "取证", Rights: []Right{RightViewSite, RightAlerts, RightRaw}}), "")
 	expect(t, s.SetGroup(ctx, Group{Name: "lab", Roles: []Role{"取证"}}), "")
 	wu, _, err := s.Add(ctx, Profile{Name: "wu"}, nil, time.Time{}, "lab")
 	expect(t, err, "")
-	if there, _ := earlier.Account(wu.Number); !wu.May(RightRaw) || wu.May(RightTriage) || there.May(RightLook) {
+	if there, _ := earlier.Account(wu.Number); !wu.HasRight(RightRaw) || wu.HasRight(RightTriage) || there.HasRight(RightViewSite) {
 		t.Errorf("rights here %v, at the earlier release %v", wu.granted, there.granted)
 	}
 	_, err = s.MakeToken(ctx, wu.Number, "script", []Right{RightRaw}, time.Hour)
@@ -75,7 +75,7 @@ func TestAnEarlierReleaseGrantsNothingForASiteRole(t *testing.T) {
 	// which does not know that the two are apart
 	_, err = earlier.Update(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}})
 	expect(t, err, "")
-	if wu, _ = s.Account(wu.Number); wu.May(RightLook) || !wu.May(RightAudit) {
+	if wu, _ = s.Account(wu.Number); wu.HasRight(RightViewSite) || !wu.HasRight(RightAudit) {
 		t.Errorf("an auditor has the rights %v", wu.granted)
 	}
 

@@ -151,7 +151,7 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	for i, who := range [][2]string{{"吴倩", "吴倩"}, {"chen.zy", "陈志远"}} {
 		directory.URL, directory.Root = urls[i], root
 		s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &directory}))
-		if a := s.me(s.knock(who[0]).Token).Account; a.Full != who[1] || a.Unit != "网信办" ||
+		if a := s.me(s.knock(who[0]).Token).Account; a.FullName != who[1] || a.Unit != "网信办" ||
 			!slices.Equal(a.Roles, []Role{RoleDuty}) {
 			t.Errorf("%s: %+v", urls[i], a)
 		}

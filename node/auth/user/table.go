@@ -71,17 +71,17 @@ var keyLastNumber = []byte{'l'}
 
 // storedAccount is an account as stored in the ledger. Personal details and credentials are encrypted or hashed.
 type storedAccount struct {
-	Number    uint32 `json:"number"`
-	Revision  uint32 `json:"revision"` // incremented on each write, for optimistic locking
-	Epoch     uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
-	Index     []byte `json:"index"`    // blind index of the name
-	Profile   []byte `json:"profile"`  // encrypted
-	Roles     []Role `json:"roles"`
-	CreatedAt int64  `json:"made"`
-	Until     int64  `json:"until,omitempty"`   // when the account expires
-	Stopped   string `json:"stopped,omitempty"` // the reason that it is disabled
-	Password  []byte `json:"password,omitempty"`
-	Set       int64  `json:"set,omitempty"` // when the password was set
+	Number         uint32 `json:"number"`
+	Revision       uint32 `json:"revision"` // incremented on each write, for optimistic locking
+	Epoch          uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
+	Index          []byte `json:"index"`    // blind index of the name
+	Profile        []byte `json:"profile"`  // encrypted
+	Roles          []Role `json:"roles"`
+	CreatedAt      int64  `json:"made"`
+	Until          int64  `json:"until,omitempty"`   // when the account expires
+	DisabledReason string `json:"stopped,omitempty"` // the reason that it is disabled
+	Password       []byte `json:"password,omitempty"`
+	Set            int64  `json:"set,omitempty"` // when the password was set
 	// the password was set by another person and must be changed first
 	MustChangePassword bool           `json:"fresh,omitempty"`
 	PastPasswords      [][]byte       `json:"past,omitempty"`
@@ -89,7 +89,7 @@ type storedAccount struct {
 	Recovery           [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
 	LockedUntil        int64          `json:"locked,omitempty"`   // locked until this time
 	LastLoginAt        int64          `json:"seen,omitempty"`     // last login
-	From               []byte         `json:"from,omitempty"`     // encrypted source address of the last login
+	LastLoginFrom      []byte         `json:"from,omitempty"`     // encrypted source address of the last login
 
 	UnlockedAt int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
 	Groups     []string `json:"groups,omitempty"`
@@ -100,7 +100,7 @@ type storedAccount struct {
 	Admission string `json:"admission,omitempty"`
 	// issue time of the last pass (signed login from a site above) that was used
 	LastPassIssuedAt int64  `json:"passed,omitempty"`
-	Key              []byte `json:"key,omitempty"` // encrypted personal signing key
+	SigningKey       []byte `json:"key,omitempty"` // encrypted personal signing key
 }
 
 // roles returns the account's direct roles, followed by those that it has only through groups.
@@ -149,26 +149,26 @@ type tokenRecord struct {
 // Bodies of the commands.
 type (
 	accountCommand struct {
-		Number        uint32          `json:"number,omitempty"` // 0: create an account
-		IfRevision    uint32          `json:"if,omitempty"`     // expected revision; 0: any
-		Index         []byte          `json:"index,omitempty"`
-		Profile       []byte          `json:"profile,omitempty"`
-		Roles         []Role          `json:"roles,omitzero"`  // nil: unchanged
-		Groups        []string        `json:"groups,omitzero"` // nil: unchanged
-		Until         *int64          `json:"until,omitempty"`
-		Stopped       *string         `json:"stopped,omitempty"` // "": enable the account
-		FirstPassword []byte          `json:"first,omitempty"`   // verifier of a new account's first password
-		Source        string          `json:"source,omitempty"`
-		Subject       []byte          `json:"subject,omitempty"`
-		Admission     string          `json:"admission,omitempty"`
-		Constraints   roleConstraints `json:"charter"`
+		Number         uint32          `json:"number,omitempty"` // 0: create an account
+		IfRevision     uint32          `json:"if,omitempty"`     // expected revision; 0: any
+		Index          []byte          `json:"index,omitempty"`
+		Profile        []byte          `json:"profile,omitempty"`
+		Roles          []Role          `json:"roles,omitzero"`  // nil: unchanged
+		Groups         []string        `json:"groups,omitzero"` // nil: unchanged
+		Until          *int64          `json:"until,omitempty"`
+		DisabledReason *string         `json:"stopped,omitempty"` // "": enable the account
+		FirstPassword  []byte          `json:"first,omitempty"`   // verifier of a new account's first password
+		Source         string          `json:"source,omitempty"`
+		Subject        []byte          `json:"subject,omitempty"`
+		Admission      string          `json:"admission,omitempty"`
+		Constraints    roleConstraints `json:"charter"`
 	}
 	proofCommand struct {
 		Number             uint32        `json:"number"`
 		Password           []byte        `json:"password,omitempty"`
 		MustChangePassword bool          `json:"fresh,omitempty"`
 		Add                *storedFactor `json:"add,omitempty"`
-		Drop               string        `json:"drop,omitempty"` // ID of a factor to remove
+		RemoveFactorID     string        `json:"drop,omitempty"` // ID of a factor to remove
 		// remove all factors, recovery codes, sessions and locks
 		Reset bool `json:"reset,omitempty"`
 		// digest of the session that adds a factor; it stays valid
@@ -177,7 +177,7 @@ type (
 		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used
 		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used at Step
 		Step             int64    `json:"step,omitempty"`
-		Key              []byte   `json:"key,omitempty"` // encrypted signing key
+		SigningKey       []byte   `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
 		Digest []byte         `json:"digest"`
@@ -291,7 +291,7 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
-	if c.Stopped != nil || !slices.Equal(oldRoles, union(a.roles())) {
+	if c.DisabledReason != nil || !slices.Equal(oldRoles, union(a.roles())) {
 		a.Epoch++
 	}
 	// Refuse to remove the last account that can manage accounts.
@@ -318,8 +318,8 @@ func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 	if c.Until != nil {
 		a.Until = *c.Until
 	}
-	if c.Stopped != nil {
-		a.Stopped = *c.Stopped
+	if c.DisabledReason != nil {
+		a.DisabledReason = *c.DisabledReason
 	}
 	if c.Admission != "" {
 		a.Admission = c.Admission
@@ -381,11 +381,11 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		a.UnlockedAt = at.UnixNano()
 		a.Epoch = a.Epoch + 1
 	}
-	if c.Reset || c.Key != nil { // an administrator who resets an account must not gain its signing key
-		a.Key = c.Key
+	if c.Reset || c.SigningKey != nil { // an administrator who resets an account must not gain its signing key
+		a.SigningKey = c.SigningKey
 	}
-	if c.Drop != "" {
-		a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.Drop })
+	if c.RemoveFactorID != "" {
+		a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.RemoveFactorID })
 		if len(a.Factors) == 0 {
 			return 0, refuse(codeLastRemaining, "the last second factor cannot be taken away: bind another one first")
 		}

@@ -36,7 +36,7 @@ func (c *roleConstraints) check(roles []Role) error {
 // isManager reports whether the site can rely on this account to manage its accounts. Externally authenticated accounts
 // never count.
 func (c *roleConstraints) isManager(a *storedAccount) bool {
-	return a.Stopped == "" && a.Source == "" &&
+	return a.DisabledReason == "" && a.Source == "" &&
 		slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
 }
 

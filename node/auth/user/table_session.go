@@ -40,7 +40,7 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 		return 0, err
 	}
 	a.LastLoginAt = at.UnixNano()
-	a.From = c.Begin.From
+	a.LastLoginFrom = c.Begin.From
 	return a.Number, errors.Join(writeAccount(b, a), putByDigest(b, prefixSession, c.Digest, c.Begin))
 }
 

@@ -80,10 +80,10 @@ func TestTable(t *testing.T) {
 			0,
 			"user 2: account made, roles duty, analyst",
 		},
-		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLastRemaining, ""},
+		{command(KindAccount, accountCommand{Number: 1, DisabledReason: &stopped}), codeLastRemaining, ""},
 		{command(KindAccount, accountCommand{Number: 2, IfRevision: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
 		{
-			command(KindAccount, accountCommand{Number: 2, IfRevision: 1, Stopped: &stopped, Until: &until}),
+			command(KindAccount, accountCommand{Number: 2, IfRevision: 1, DisabledReason: &stopped, Until: &until}),
 			0,
 			"user 2: stopped: left, another end",
 		},
@@ -126,7 +126,7 @@ func TestTable(t *testing.T) {
 			"user 1: token backup made for system",
 		},
 		{command(KindToken, tokenCommand{Digest: digest("t")}), 0, "user 1: token ended"},
-		{command(KindProof, proofCommand{Number: 1, Drop: "f"}), codeLastRemaining, ""},
+		{command(KindProof, proofCommand{Number: 1, RemoveFactorID: "f"}), codeLastRemaining, ""},
 		{command(KindProof, proofCommand{Number: 1, Reset: true}), 0, "user 1: reset"},
 		{
 			command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}),

@@ -112,7 +112,7 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 		From:   svc.cfg.Site,
 		To:     site,
 		Name:   s.Account.Name,
-		Full:   s.Account.Full,
+		Full:   s.Account.FullName,
 		Unit:   svc.cfg.Issuer,
 		Issued: time.Now(),
 	}
@@ -148,7 +148,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 		Roles:     all[i].grants(p),
 		Until:     new(all[i].Until.UnixNano()),
 	}
-	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), Full: p.Full, Unit: p.Unit},
+	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.Full, Unit: p.Unit},
 		visitorName(p), cmd)
 	if reason == "" {
 		reason = svc.checkBarred(a, now)

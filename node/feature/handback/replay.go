@@ -159,9 +159,9 @@ func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 		a = &accountState{}
 		r.accounts[number] = a
 	}
-	stop := change.Stopped != nil && *change.Stopped != ""
-	if stop || signed && change.Stopped != nil {
-		a.Stopped = change.Stopped
+	stop := change.DisabledReason != nil && *change.DisabledReason != ""
+	if stop || signed && change.DisabledReason != nil {
+		a.DisabledReason = change.DisabledReason
 		a.unsigned = !signed
 	}
 	if signed && change.Roles != nil {
@@ -197,11 +197,11 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 		change.Roles = intersect(old.Own, a.Roles)
 		change.Groups = intersect(old.Groups, a.Groups)
 	}
-	if a.Stopped != nil && *a.Stopped != "" && old.Stopped == "" {
-		change.Stopped = new(fmt.Sprintf("%.200s", *a.Stopped))
+	if a.DisabledReason != nil && *a.DisabledReason != "" && old.Stopped == "" {
+		change.DisabledReason = new(fmt.Sprintf("%.200s", *a.DisabledReason))
 		message = "account " + old.Name + " is stopped"
 	}
-	if change.Roles == nil && change.Groups == nil && change.Stopped == nil {
+	if change.Roles == nil && change.Groups == nil && change.DisabledReason == nil {
 		return nil
 	}
 	_, err = r.Users.Update(ctx, number, change)
@@ -211,7 +211,7 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 			"account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
 	case err != nil:
 		return err
-	case a.unsigned && change.Stopped != nil:
+	case a.unsigned && change.DisabledReason != nil:
 		r.needsReview = append(r.needsReview, message+" by a line that this site had not signed yet: check that")
 	default:
 		r.recoveredChanges = append(r.recoveredChanges, message)

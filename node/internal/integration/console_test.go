@@ -156,7 +156,7 @@ func TestAGMClientAndAnOrdinaryOneShareAPort(t *testing.T) {
 		}
 		var token api.Token
 		p.call(p.enter(c, name, user.RoleSystem), "POST", api.RouteTokens,
-			api.TokenRequest{Name: "cli", Rights: []user.Right{user.RightLook}, Days: 1}, &token)
+			api.TokenRequest{Name: "cli", Rights: []user.Right{user.RightViewSite}, Days: 1}, &token)
 
 		// The command line's client, over either protocol, and without a root.
 		for root, want := range map[string]api.Code{p.roots.PEM: "", p.roots.SM2: "", "": api.CodeUntrusted} {

@@ -86,13 +86,13 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 			}
 			for _, role := range user.Roles() {
 				roles := []user.Role{role}
-				check(string(role), session(role), user.May(roles, call.Right) || user.May(roles, call.OrRight))
+				check(string(role), session(role), user.RolesGrant(roles, call.Right) || user.RolesGrant(roles, call.OrRight))
 			}
 			fresh := session(user.Roles()...)
 			fresh.Session.Todo = []string{user.TodoPassword}
 			check("a new account", fresh, false)
 			token := session(user.Roles()...)
-			token.Session.Token, token.Session.TokenRights = "x", []user.Right{"another"}
+			token.Session.TokenName, token.Session.TokenRights = "x", []user.Right{"another"}
 			check("a token of another right", token, false)
 		}
 	}

@@ -114,7 +114,7 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 			accounts = append(accounts, add(title, user.RoleDuty).Number)
 			s.pass(15 * time.Second)
 		}
-		sure(county.node.Users.Update(ctx, chen.Number, user.Change{Stopped: new("dismissed")}))
+		sure(county.node.Users.Update(ctx, chen.Number, user.Change{DisabledReason: new("dismissed")}))
 		sure(county.node.Users.Update(ctx, li.Number, user.Change{Roles: []user.Role{user.RoleDuty}}))
 		work("first")
 		city.awaitCase(numbers[0], "first")

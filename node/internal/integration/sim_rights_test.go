@@ -96,7 +96,7 @@ func (r rightsScene) changeUser(change api.UserChange) {
 
 func newRightsScene(n *simNode) rightsScene {
 	r := rightsScene{operator: n.operatorDesk()}
-	r.setRole(user.RightLook, user.RightAlerts, user.RightRaw)
+	r.setRole(user.RightViewSite, user.RightAlerts, user.RightRaw)
 	r.operator.call("", "POST /groups", user.Group{Name: "readers", Roles: []user.Role{"reader"}}, nil)
 	r.person = r.operator.hire("wu", user.RoleUnit, "readers")
 	r.program = r.person.withToken(user.RightAlerts)
@@ -109,7 +109,7 @@ func TestStreamsSendNothingAfterARightIsLost(t *testing.T) {
 		lose                       func(rightsScene)
 		sessionStays, programStays bool
 	}{
-		{name: "the role loses the right", lose: func(r rightsScene) { r.setRole(user.RightLook) }},
+		{name: "the role loses the right", lose: func(r rightsScene) { r.setRole(user.RightViewSite) }},
 		{name: "the group loses the role", lose: func(r rightsScene) {
 			r.operator.call("", "POST /groups", user.Group{Name: "readers", Roles: []user.Role{}}, nil)
 		}},
@@ -151,7 +151,7 @@ func TestStreamsSendNothingAfterARightIsLost(t *testing.T) {
 			name:         "another right is lost",
 			sessionStays: true,
 			programStays: true,
-			lose:         func(r rightsScene) { r.setRole(user.RightLook, user.RightAlerts) },
+			lose:         func(r rightsScene) { r.setRole(user.RightViewSite, user.RightAlerts) },
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -192,7 +192,7 @@ func TestAQuietStreamEndsWhenAnotherNodeTakesTheRight(t *testing.T) {
 		stream := scene.program.start("GET /alerts/tail", "", nil)
 
 		scene.operator = n2.operatorDesk()
-		scene.setRole(user.RightLook)
+		scene.setRole(user.RightViewSite)
 		s.pass(2 * time.Second)
 		if !stream.hasEnded() {
 			s.t.Fatal("the stream is still open")
@@ -278,21 +278,21 @@ func TestLongCallsEndWithTheirRight(t *testing.T) {
 			if !c.hasEnded() || c.w.Code != http.StatusForbidden || c.count("secret") > 0 {
 				s.t.Errorf("%s: ended: %v, with %d secrets", name, c.hasEnded(), c.count("secret"))
 			}
-			scene.setRole(user.RightLook, user.RightAlerts, user.RightRaw)
+			scene.setRole(user.RightViewSite, user.RightAlerts, user.RightRaw)
 		}
 
 		search := caller.start("GET /search", "", nil)
-		scene.setRole(user.RightLook)
+		scene.setRole(user.RightViewSite)
 		step <- struct{}{}
 		wantRefused("a search whose result is ready too late", search)
 
 		job := caller.start("POST /job", "", nil)
-		scene.setRole(user.RightLook)
+		scene.setRole(user.RightViewSite)
 		wantRefused("a job that would run for hours", job)
 
 		body, sender := io.Pipe()
 		change := caller.start("POST /change", "", body)
-		scene.setRole(user.RightLook)
+		scene.setRole(user.RightViewSite)
 		sure(io.WriteString(sender, `"late"`))
 		_ = sender.Close() // never fails
 		wantRefused("a change whose body arrives too late", change)
@@ -300,7 +300,7 @@ func TestLongCallsEndWithTheirRight(t *testing.T) {
 		export := caller.start("POST /export", "", nil)
 		step <- struct{}{}
 		s.pass(time.Millisecond)
-		scene.setRole(user.RightLook, user.RightAlerts)
+		scene.setRole(user.RightViewSite, user.RightAlerts)
 		step <- struct{}{}
 		<-export.done
 		if export.count("secret") != 1 || !api.EndedEarly(export) {

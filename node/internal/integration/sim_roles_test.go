@@ -18,20 +18,20 @@ func TestASiteDefinesARoleAndNobodyRaisesTheirOwnRights(t *testing.T) {
 		role := func(rights ...user.Right) user.SiteRole { return user.SiteRole{Role: "观察员", Rights: rights} }
 		holds := api.UserChange{Roles: []user.Role{user.RoleSecurity, "观察员"}}
 
-		system.call(api.CodeNotAllowed, "POST /roles", role(user.RightLook), nil)
-		security.call(api.CodeBadRequest, "POST /roles", role(user.RightLook, user.RightAudit), nil)
-		security.call("", "POST /roles", role(user.RightLook), nil)
+		system.call(api.CodeNotAllowed, "POST /roles", role(user.RightViewSite), nil)
+		security.call(api.CodeBadRequest, "POST /roles", role(user.RightViewSite, user.RightAudit), nil)
+		security.call("", "POST /roles", role(user.RightViewSite), nil)
 		wu := system.hire("wu", "观察员")
 		wu.call("", "GET /roles", nil, nil)
 		wu.call(api.CodeNotAllowed, "GET /alerts", nil, nil)
-		security.call("", "POST /roles", role(user.RightLook, user.RightAlerts), nil)
+		security.call("", "POST /roles", role(user.RightViewSite, user.RightAlerts), nil)
 		wu.call("", "GET /alerts", nil, nil)
 		wu.call(api.CodeNotFound, "GET /triage/groups/1/similar", nil, nil)
 		var me api.Me
-		if wu.call("", "GET /me", nil, &me); !slices.Equal(me.Rights, []user.Right{user.RightLook, user.RightAlerts}) {
+		if wu.call("", "GET /me", nil, &me); !slices.Equal(me.Rights, []user.Right{user.RightViewSite, user.RightAlerts}) {
 			s.t.Errorf("rights %v", me.Rights)
 		}
-		security.call("", "POST /roles", role(user.RightLook), nil)
+		security.call("", "POST /roles", role(user.RightViewSite), nil)
 		wu.call(api.CodeNotAllowed, "GET /alerts", nil, nil)
 
 		system.call(api.CodeRefused, fmt.Sprint("PATCH /users/", system.number),
@@ -41,7 +41,7 @@ func TestASiteDefinesARoleAndNobodyRaisesTheirOwnRights(t *testing.T) {
 		operator.call("", fmt.Sprint("PATCH /users/", security.number), holds, nil)
 		s.pass(time.Minute) // for a new one-time code
 		security.login()
-		security.call(api.CodeRefused, "POST /roles", role(user.RightLook, user.RightAlerts, user.RightRaw), nil)
+		security.call(api.CodeRefused, "POST /roles", role(user.RightViewSite, user.RightAlerts, user.RightRaw), nil)
 
 		operator.call(api.CodeConflict, "DELETE /roles/观察员", nil, nil)
 		operator.call("", fmt.Sprint("PATCH /users/", security.number), api.UserChange{Roles: holds.Roles[:1]}, nil)

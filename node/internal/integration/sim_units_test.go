@@ -177,14 +177,14 @@ func TestTestCallsNeedARightAndAreLimited(t *testing.T) {
 	bubble(t, func(s *sim) {
 		operator := s.add("440106", "n1", "").operatorDesk()
 		twoUnits(operator)
-		operator.call("", "POST /roles", user.SiteRole{Role: "viewer", Rights: []user.Right{user.RightLook}}, nil)
+		operator.call("", "POST /roles", user.SiteRole{Role: "viewer", Rights: []user.Right{user.RightViewSite}}, nil)
 		viewer, duty, system := operator.hire("wu", "viewer"), operator.hire("chen", user.RoleDuty),
 			operator.hire("liu", user.RoleSystem)
 		const route = "POST /notify/tests"
 		toUnit := dispatch.Test{To: []notify.Address{{Unit: "one"}}}
 
 		viewer.call(api.CodeNotAllowed, route, toUnit, nil)
-		duty.withToken(user.RightLook).call(api.CodeNotAllowed, route, toUnit, nil)
+		duty.withToken(user.RightViewSite).call(api.CodeNotAllowed, route, toUnit, nil)
 		duty.call("", route, toUnit, nil)
 		system.call("", route, toUnit, nil)
 		program := system.withToken(user.RightSystem)

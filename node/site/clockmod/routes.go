@@ -28,7 +28,7 @@ func (m *Module) addRoutes(r *api.Router) {
 		Method:  "GET",
 		Path:    RouteClock,
 		ID:      "clock",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Whether this node trusts its clock",
 	}
 	api.HandleStored(r, tag, show, func(context.Context, *api.NoInput) (clockguard.ClockStatus, error) {

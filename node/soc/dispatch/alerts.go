@@ -265,9 +265,9 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 // Confirm records that a user has acknowledged a notice addressed to them. If the user may triage alerts, this also
 // assigns the group to them, so the tier above is not called.
 func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
-	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
-	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.May(user.RightTriage) {
-		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, FullName: a.Full}
+	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.FullName, a.Name)})
+	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.HasRight(user.RightTriage) {
+		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, FullName: a.FullName}
 		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
 	}
 	return err

@@ -58,7 +58,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 		Method:  "GET",
 		Path:    RouteInventory,
 		ID:      "inventory",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Assets, registered or found, of this site and of those below",
 	},
 		func(ctx context.Context, service *assets.Service, in *assets.Filter) (assets.Listing, error) {
@@ -68,7 +68,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 		Method:  "GET",
 		Path:    RouteAddress,
 		ID:      "address",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What is known of an address, inside or outside",
 	},
 		func(ctx context.Context, service *assets.Service, in *profileInput) (assets.Profile, error) {
@@ -108,7 +108,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 		Method:  "GET",
 		Path:    RouteScans,
 		ID:      "scans",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Scans, and how far each has come",
 	},
 		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]assets.Progress, error) {
@@ -141,7 +141,7 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 		Method:  "GET",
 		Path:    RouteAuthorisations,
 		ID:      "authorisations",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Authorisations to probe that are on file",
 	},
 		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]*scanpermit.Permit, error) {

@@ -32,7 +32,7 @@ func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Servi
 		Method:     "GET",
 		Path:       RouteClouds + "/mine",
 		ID:         "own-cloud-posture",
-		Need:       user.RightOwn,
+		Need:       user.RightOwnAlerts,
 		OwnAccount: true,
 		Summary:    "The same for the tenants of one's own unit",
 	},
@@ -47,7 +47,7 @@ func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Servi
 		Method:  "GET",
 		Path:    RouteTenants,
 		ID:      "cloud-tenants",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Tenants, and how their clouds were last read",
 	},
 		func(context.Context, *api.NoInput) ([]cloud.Connection, error) { return clouds.Connections() })

@@ -17,7 +17,7 @@ func (m *Module) coverageRoutes(r *api.Router) {
 		Method:  "GET",
 		Path:    RouteCoverage,
 		ID:      "coverage",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "The site's probes, their cables, and the areas that they cover",
 	},
 		func(ctx context.Context, _ *api.NoInput) (coverage.ProbeCoverage, error) { return m.coverage(ctx) })

@@ -53,7 +53,7 @@ func inspectionRoutes(r *api.Router, doc *doctor.Doctor, feeds func(id string) a
 		Method:  "GET",
 		Path:    RouteFeeds,
 		ID:      "feeds",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Sensors and senders of logs by zone, with their rates",
 	},
 		func(_ context.Context, in *feedQuery) (api.Feeds, error) { return feeds(in.ID), nil })

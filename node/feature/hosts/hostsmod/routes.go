@@ -90,7 +90,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		Method:  "GET",
 		Path:    routeHostOverview,
 		ID:      "fleet",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Score and trend of the hosts of this site and those below",
 	},
 		func(context.Context, *api.NoInput) (hosts.Overview, error) { return svc.Overview() })

@@ -90,7 +90,7 @@ func (m *Module) routes(r *api.Router) {
 		Method:  "GET",
 		Path:    RouteStores,
 		ID:      "stores",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Each class of data: its store, its retention, and its count by node",
 	},
 		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {

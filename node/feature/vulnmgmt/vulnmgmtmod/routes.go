@@ -190,7 +190,7 @@ func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		Method:  "GET",
 		Path:    RouteRisk + "/posture",
 		ID:      "posture",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "The posture in five parts, its inputs, its trend, and that of each site",
 	},
 		func(ctx context.Context, in *scoped) (posture.Overview, error) {

@@ -65,7 +65,7 @@ func websiteRoutes(router *api.Router, watcher *website.Watcher) {
 		Method:  "GET",
 		Path:    RouteWebsites,
 		ID:      "websites",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Availability and safety of the websites watched here and below",
 	},
 		func(_ context.Context, w *website.Watcher, in *website.Filter) (website.Overview, error) {

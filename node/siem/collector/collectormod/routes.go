@@ -140,7 +140,7 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 		Method:  "GET",
 		Path:    RouteSetup,
 		ID:      "setup",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "How far the first steps at this node are",
 	},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })

@@ -115,7 +115,7 @@ func (p settingsPort) Setup() (api.Setup, error) {
 	staffed := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
 		staffed = staffed &&
-			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.May(right) })
+			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
 	notifies, err := p.m.Hooks.Notifies()
 	if err != nil {

@@ -29,7 +29,7 @@ func LedgerRoutes(
 		Method:  "GET",
 		Path:    api.RouteBalance,
 		ID:      "balance",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "The ledger's accounts: produced = delivered + shed + pending",
 	}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
 		return balance(ctx)
@@ -38,7 +38,7 @@ func LedgerRoutes(
 		Method:  "GET",
 		Path:    api.RouteReceipts,
 		ID:      "receipts",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What the sites above have signed for",
 	}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
 		return svc.Receipts(ctx)

@@ -50,8 +50,8 @@ func limitsFor(c *api.Caller) (search.Limits, string) {
 		return search.InteractiveLimits(), ""
 	case c.Session == nil:
 		return search.InteractiveLimits(), "uid " + strconv.Itoa(c.UID)
-	case c.Session.Token != "":
-		return search.ProgramLimits(), c.Session.Account.Name + " " + c.Session.Token
+	case c.Session.TokenName != "":
+		return search.ProgramLimits(), c.Session.Account.Name + " " + c.Session.TokenName
 	}
 	return search.InteractiveLimits(), c.Session.Account.Name
 }

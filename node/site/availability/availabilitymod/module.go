@@ -62,7 +62,7 @@ func (m *Module) routes(r *api.Router) {
 		Method:  "GET",
 		Path:    RouteAvailability,
 		ID:      "availability",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "The site's availability by month",
 	},
 		func(context.Context, *api.NoInput) (availability.AvailabilityReport, error) { return m.svc.Report() })

@@ -28,7 +28,7 @@ func TopologyRoutes(r *api.Router, topologyOf func(context.Context) (api.Topolog
 		Method:  "GET",
 		Path:    api.RouteTopology,
 		ID:      "topology",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "This site and everything below it",
 	}, func(ctx context.Context, _ *api.NoInput) (api.TopologySite, error) {
 		return topologyOf(ctx)
@@ -67,7 +67,7 @@ func SiteRoutes(r *api.Router, sites SiteService) {
 		Method:  "GET",
 		Path:    api.RouteSites,
 		ID:      "sites",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "The child sites in the register",
 	}, func(ctx context.Context, _ *api.NoInput) ([]api.Site, error) {
 		return sites.Sites(ctx)
@@ -128,7 +128,7 @@ func treeRoutes(r *api.Router, tree tree.Steering) {
 		Method:  "GET",
 		Path:    RouteTopologyDocument,
 		ID:      "chart",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
 	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
 	api.Handle(r, tag, api.Operation{

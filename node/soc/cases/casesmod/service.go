@@ -90,10 +90,10 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.UnitsAndRoles(&a)
 	return cases.Caller{
-		Person: cases.Person{Name: a.Name, Full: a.Full},
-		Staff:  a.May(user.RightAlerts),
+		Person: cases.Person{Name: a.Name, Full: a.FullName},
+		Staff:  a.HasRight(user.RightAlerts),
 		// A caller that uses an API token cannot sign.
-		CanSign:     c.Session.Token == "",
+		CanSign:     c.Session.TokenName == "",
 		Units:       units,
 		Roles:       roles,
 		OwnsAddress: func(addr netip.Addr) (bool, error) { return m.dispatch.Service.OwnsAddress(&a, addr) },

@@ -20,7 +20,7 @@ func situationRoutes(r *api.Router, overview *dashboard.Service) {
 		Method:  "GET",
 		Path:    RouteSituation,
 		ID:      "situation",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Alerts by hour, day, level and site",
 	}
 	api.Handle(r, "alerts", o, func(ctx context.Context, in *scope) (api.Situation, error) {

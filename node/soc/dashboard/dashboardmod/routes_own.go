@@ -44,7 +44,7 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 
 func (m *Module) ownAlertRoutes(r *api.Router) {
 	api.Handle(r, "me", api.Operation{
-		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", OwnAccount: true, Need: user.RightOwn,
+		Method: "GET", Path: api.RouteMyAlerts, ID: "my-alerts", OwnAccount: true, Need: user.RightOwnAlerts,
 		Summary: "One page of the alerts about the networks and assets of one's unit",
 	}, m.ownAlerts)
 }
@@ -61,7 +61,7 @@ func glimpse(
 	_ *api.NoInput,
 ) (api.Glimpse, error) {
 	out := api.Glimpse{Sites: []api.GlimpseSite{}}
-	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.May(user.RightLook) {
+	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.HasRight(user.RightViewSite) {
 		return out, nil
 	}
 	top, treeErr := topologyOf(ctx)

@@ -80,7 +80,7 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 		Method:  "GET",
 		Path:    RouteRosterTemplate,
 		ID:      "roster-template",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "A roster table to fill in",
 	}
 	described := template.Describe(tag)

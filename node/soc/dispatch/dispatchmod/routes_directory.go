@@ -86,7 +86,7 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 		Method:  "GET",
 		Path:    RouteDirectory,
 		ID:      "directory",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Units, persons, and who holds which role of the plan",
 	},
 		func(_ context.Context, svc *dispatch.Service, in *siteParams) (dispatch.Contacts, error) {
@@ -96,7 +96,7 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 		Method:  "GET",
 		Path:    RouteAssets,
 		ID:      "assets",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Assets of this site and of those below",
 	},
 		func(_ context.Context, svc *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
@@ -106,7 +106,7 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 		Method:     "GET",
 		Path:       RouteAssets + "/mine",
 		ID:         "own-assets",
-		Need:       user.RightOwn,
+		Need:       user.RightOwnAlerts,
 		OwnAccount: true,
 		Summary:    "The assets of one's own unit",
 	},
@@ -191,7 +191,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Method:  "GET",
 		Path:    path + "/template",
 		ID:      "template-" + plural,
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "A table of " + plural + " to fill in",
 	}
 	huma.Register(r.Huma, template.Describe(tag),

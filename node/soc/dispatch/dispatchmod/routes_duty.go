@@ -54,7 +54,7 @@ type remarkInput struct {
 // callerName returns the caller's name as it appears in the duty log.
 func callerName(ctx context.Context) string {
 	if s := api.CallerOf(ctx).Session; s != nil {
-		return cmp.Or(s.Account.Full, s.Account.Name)
+		return cmp.Or(s.Account.FullName, s.Account.Name)
 	}
 	return "(operator)"
 }
@@ -68,7 +68,7 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 		Method:  "GET",
 		Path:    RouteDuty,
 		ID:      "duty",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "Who is on duty now and in a week, and the log",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
@@ -161,7 +161,7 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Method:  "GET",
 		Path:    RouteNotifyRules,
 		ID:      "notify-rules",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What goes which way, and when",
 	},
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
@@ -192,7 +192,7 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Method:  "GET",
 		Path:    RouteNotices,
 		ID:      "notices",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What became of messages; all of them for who may read alerts",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {

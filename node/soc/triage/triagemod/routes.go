@@ -139,7 +139,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Method:  "GET",
 		Path:    RouteWaiting,
 		ID:      "waiting-alerts",
-		Need:    user.RightLook,
+		Need:    user.RightViewSite,
 		Summary: "What waits for a person; who may not read alerts gets the numbers",
 	},
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {

@@ -114,7 +114,7 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 // Caller returns the person who made the request.
 func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
-		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, FullName: c.Session.Account.Full}
+		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, FullName: c.Session.Account.FullName}
 	}
 	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
@@ -124,8 +124,8 @@ func (ad *Adapter) people() ([]triage.Person, error) {
 	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
-		if a.May(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
-			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.Full})
+		if a.HasRight(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
+			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.FullName})
 		}
 	}
 	return list, err
