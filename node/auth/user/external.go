@@ -164,6 +164,7 @@ func (svc *Service) syncExternalAccount(
 	case errors.Is(err, ErrUnknown):
 		c.Index, c.Profile, err = svc.nameIndex(p.Name), svc.encryptProfile(p), p.check()
 	case err != nil:
+	// The name belongs to the account of a different external identity, or to a local account.
 	case !bytes.Equal(a.Subject, c.Subject):
 		return nil, failName
 	// The account is already up to date.

@@ -39,6 +39,7 @@ func (svc *Service) ChallengeSession(s *Session, origin string) (Challenge, erro
 	return svc.challenge(s.Account.Number, origin, passkey.BeginLogin)
 }
 
+// challenge starts a WebAuthn registration or login for an account with begin, and stores it as a pending challenge.
 func (svc *Service) challenge(
 	number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error),
 ) (Challenge, error) {

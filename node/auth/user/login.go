@@ -179,6 +179,7 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
 		return failUnused
+	// Set is the time when the password was set.
 	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}
@@ -201,6 +202,7 @@ func (svc *Service) continueLogin(
 	if err != nil {
 		return LoginResult{}, err
 	}
+	// Seen and From are the time and the source address of the previous login.
 	out := LoginResult{FullName: account.FullName, LastLogin: account.Seen, From: account.From}
 	if len(a.Factors) == 0 {
 		svc.throttle.reset(a.Number)

@@ -31,6 +31,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if a.Source != "" {
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
+	// Verify the old password, unless the user logged in with a link to set the first one.
 	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
 		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
@@ -176,6 +177,7 @@ func (svc *Service) verifyPassword(password string, v []byte) bool {
 	}
 	passes := uint32(v[1])
 	kib := binary.BigEndian.Uint32(v[2:])
+	// Refuse implausible costs: no passes, or more than 1 GiB of memory.
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}

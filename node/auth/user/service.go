@@ -33,8 +33,8 @@ type Config struct {
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
 	Site     identity.Site
-	Signer   assertion.Signer        // signs passes for this site's users to visit sites below
-	Trust    assertion.Trust         // verifies the passes of visitors
+	Signer   assertion.Signer        // signs the passes with which this site's users log in at sites below
+	Trust    assertion.Trust         // verifies the passes of users from a site above
 	Tree     *topology.Lineage       // the tree of sites
 	Audit    Audit                   // nil = only commands are audited
 	ReadOnly func() *ledger.ReadOnly // why the ledger is currently read-only; nil = found out only by proposing
@@ -155,6 +155,8 @@ var ErrUnknown = errors.New("there is no such account")
 
 const profileContext = "fengsui user profile v1"
 
+// nameIndex returns the blind index of a login name: a keyed hash by which the account is found without storing the
+// name in plaintext.
 func (svc *Service) nameIndex(name string) []byte {
 	return svc.cfg.Sealer.BlindIndex("user name", []byte(strings.ToLower(name)))
 }

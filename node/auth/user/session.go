@@ -111,6 +111,7 @@ func (svc *Service) startSession(
 		Factors: factors,
 	}
 	ctx = svc.withActor(ctx, a, from)
+	// answered is false if the ledger neither committed nor refused the command.
 	answered, err := svc.tryPropose(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
 	if !answered {
 		if err = svc.sessions.addUncommitted(digest, s); err == nil {
@@ -238,6 +239,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(fromContext)); err == nil {
 		out.From = string(from)
 	}
+	// Only local passwords expire. account.Password is the time when the password was set.
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
 	// an expired password need not be changed while the ledger is read-only
 	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil {

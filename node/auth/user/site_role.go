@@ -167,6 +167,7 @@ func (svc *Service) checkUnassigned(name Role) error {
 		return refuse(codeConflict, "the group %s has the role %s: take it away first", groups[i].Name, name)
 	}
 	people, err := svc.Accounts()
+	// Own lists the roles that an account has directly, not through a group.
 	if i := slices.IndexFunc(people, func(a Account) bool { return slices.Contains(a.Own, name) }); i >= 0 {
 		return refuse(codeConflict, "the account %s has the role %s: take it away first", people[i].Name, name)
 	}

@@ -291,6 +291,7 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
+	// Disabling or enabling the account, or changing its roles, ends its sessions.
 	if c.DisabledReason != nil || !slices.Equal(oldRoles, union(a.roles())) {
 		a.Epoch++
 	}

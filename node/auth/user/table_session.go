@@ -31,6 +31,7 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 	if err != nil {
 		return 0, err
 	}
+	// The epoch has advanced since the user authenticated, for example because the password changed.
 	if c.Begin.Epoch != a.Epoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
@@ -91,6 +92,7 @@ func pruneRecords[T any](
 			own = append(own, ownRecord{bytes.Clone(k), began})
 		}
 	}
+	// Sort oldest first, with the key as a tie-breaker.
 	slices.SortFunc(own, func(x, y ownRecord) int {
 		if x.began != y.began {
 			return int(min(max(x.began-y.began, -1), 1))
