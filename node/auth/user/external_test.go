@@ -102,12 +102,12 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 	_, first, err := s.Add(ctx, Profile{Name: "admin"}, []Role{RoleSystem}, time.Time{})
 	s.must(err)
 	s.must(s.SetGroup(ctx, Group{Name: "duty", Roles: []Role{RoleDuty}, External: `CN=Du\74y, DC = cn`}))
-	server := idp.LDAP{URL: "ldaps://" + ln.Addr().String(), Base: "dc=cn", Reader: "cn=reader", Password: good}
+	server := idp.LDAP{URL: "ldaps://" + ln.Addr().String(), Base: "dc=cn", BindDN: "cn=reader", Password: good}
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &server}))
 	if _, err := s.login("wu", good, office); !is[*DeniedError](err) {
 		t.Errorf("a server that nobody vouches for was believed: %v", err)
 	}
-	server.Root = rootOf(lender)
+	server.RootCAs = rootOf(lender)
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &server}))
 
 	token := s.knock("wu").Token
@@ -178,7 +178,7 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 	s.must(s.SetDirectories(ctx, idp.Directories{OIDC: &idp.OIDC{
 		Title:    "统一身份认证",
 		Issuer:   server.URL,
-		Root:     rootOf(server),
+		RootCAs:  rootOf(server),
 		Client:   "fengsui",
 		Secret:   "ours",
 		Redirect: consoleOrigin + "/login",

@@ -141,7 +141,7 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	directory := idp.LDAP{
 		URL:      urls[0],
 		Base:     "ou=people, dc=example, dc=cn",
-		Reader:   "cn=reader, " + slapdSuffix,
+		BindDN:   "cn=reader, " + slapdSuffix,
 		Password: "reading",
 	}
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &directory}))
@@ -149,7 +149,7 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 		t.Errorf("an unknown certificate: %v", err)
 	}
 	for i, who := range [][2]string{{"吴倩", "吴倩"}, {"chen.zy", "陈志远"}} {
-		directory.URL, directory.Root = urls[i], root
+		directory.URL, directory.RootCAs = urls[i], root
 		s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &directory}))
 		if a := s.me(s.knock(who[0]).Token).Account; a.FullName != who[1] || a.Unit != "网信办" ||
 			!slices.Equal(a.Roles, []Role{RoleDuty}) {

@@ -60,12 +60,12 @@ func (d Directories) Public() Directories {
 func (d Directories) KeepSecrets(old Directories) {
 	if current, previous := d.LDAP,
 		old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL &&
-		current.Root == previous.Root {
+		current.RootCAs == previous.RootCAs {
 		current.Password = previous.Password
 	}
 	if current, previous := d.OIDC,
 		old.OIDC; current != nil && previous != nil && current.Secret == "" && current.Issuer == previous.Issuer &&
-		current.Root == previous.Root {
+		current.RootCAs == previous.RootCAs {
 		current.Secret = previous.Secret
 	}
 }

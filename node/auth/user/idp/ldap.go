@@ -16,10 +16,10 @@ import (
 // LDAP configures how users are looked up in an LDAP directory.
 type LDAP struct {
 	URL string `json:"url" maxLength:"256" doc:"ldaps://host, or ldap://host with StartTLS"`
-	// Root holds the CA certificates, in PEM, against which the server's certificate is verified.
-	Root string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the server is believed; empty: the system's roots"`
-	// Reader and Password are the credentials for searching. If Reader is empty, the search is anonymous.
-	Reader   string `json:"reader,omitempty" maxLength:"512" doc:"DN of the account that searches; empty: anybody may"`
+	// RootCAs holds the CA certificates, in PEM, against which the server's certificate is verified.
+	RootCAs string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the server is believed; empty: the system's roots"`
+	// BindDN and Password are the credentials for searching. If BindDN is empty, the search is anonymous.
+	BindDN   string `json:"reader,omitempty" maxLength:"512" doc:"DN of the account that searches; empty: anybody may"`
 	Password string `json:"password,omitempty" maxLength:"256" doc:"of that account; never shown again"`
 	// Base is the DN under which users are searched.
 	Base      string `json:"base" maxLength:"512" doc:"DN below which people stand"`
@@ -39,7 +39,7 @@ func (l *LDAP) check() error {
 	if ldap.EscapeFilter(l.Attribute) != l.Attribute {
 		return fmt.Errorf("ldap.attribute is %q, want a name like uid", l.Attribute)
 	}
-	_, err := newTLSConfig(l.Root)
+	_, err := newTLSConfig(l.RootCAs)
 	return err
 }
 
@@ -77,7 +77,7 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 // dial returns a connection that is closed when ctx ends.
 func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 	u, urlErr := url.Parse(l.URL)
-	tlsConfig, rootErr := newTLSConfig(l.Root)
+	tlsConfig, rootErr := newTLSConfig(l.RootCAs)
 	if err := errors.Join(urlErr, rootErr); err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 	conn.SetTimeout(loginTimeout)
 	context.AfterFunc(ctx, func() { _ = conn.Close() }) // no written data can be lost
 	// Only a loopback server without configured root certificates is used without TLS.
-	if u.Scheme == "ldap" && (l.Root != "" || !isLoopback(u.Hostname())) {
+	if u.Scheme == "ldap" && (l.RootCAs != "" || !isLoopback(u.Hostname())) {
 		err = conn.StartTLS(tlsConfig)
 	}
 	return conn, err
@@ -98,9 +98,9 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 
 // find returns the user's entry, or ErrDenied unless exactly one entry has that name.
 func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
-	if l.Reader != "" {
-		if err := conn.Bind(l.Reader, l.Password); err != nil {
-			return nil, fmt.Errorf("log in at %s as %s: %w", l.URL, l.Reader, err)
+	if l.BindDN != "" {
+		if err := conn.Bind(l.BindDN, l.Password); err != nil {
+			return nil, fmt.Errorf("log in at %s as %s: %w", l.URL, l.BindDN, err)
 		}
 	}
 	found, err := conn.Search(&ldap.SearchRequest{

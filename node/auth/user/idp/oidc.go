@@ -24,8 +24,8 @@ type OIDC struct {
 	// Title is the provider's name on the login page.
 	Title  string `json:"title" maxLength:"64" doc:"as the login page calls it"`
 	Issuer string `json:"issuer" maxLength:"256"`
-	// Root holds the CA certificates, in PEM, against which the provider's certificate is verified.
-	Root string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the provider is believed; empty: the system's roots"`
+	// RootCAs holds the CA certificates, in PEM, against which the provider's certificate is verified.
+	RootCAs string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the provider is believed; empty: the system's roots"`
 	// Client and Secret are the OAuth client ID and client secret.
 	Client   string `json:"client" maxLength:"256"`
 	Secret   string `json:"secret,omitempty" maxLength:"256" doc:"never shown again"`
@@ -48,7 +48,7 @@ func (o *OIDC) check() error {
 	case o.Client == "" || o.Title == "":
 		return errors.New("oidc needs a title and the id of its client")
 	}
-	_, err := newTLSConfig(o.Root)
+	_, err := newTLSConfig(o.RootCAs)
 	return err
 }
 
@@ -64,7 +64,7 @@ type Flow struct {
 
 // Begin discovers the provider's endpoints and starts a login.
 func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
-	tlsConfig, err := newTLSConfig(o.Root)
+	tlsConfig, err := newTLSConfig(o.RootCAs)
 	if err != nil {
 		return nil, err
 	}
