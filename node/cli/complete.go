@@ -125,8 +125,8 @@ func (t commandTree) helpTopics(args []string, word string) (candidates []string
 var (
 	flagInHelp = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
 	// flagInArgs matches a flag of a synopsis, and its placeholder if it has one.
-	flagInArgs = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
-	plainWord  = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
+	flagInArgs    = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
+	shellSafeWord = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
 )
 
 // completeCommand returns completions for a command's flags, or for the value of the flag or argument being typed.
@@ -320,9 +320,9 @@ func caseNumbers(kind cases.Kind) command.Completer {
 // filterCompletions returns the candidates that start with word. Names come from other users, so candidates with shell
 // metacharacters are dropped.
 func filterCompletions(candidates []string, word string) (matches []string) {
-	for _, offer := range candidates {
-		value, description, _ := strings.Cut(offer, "\t")
-		if strings.HasPrefix(value, word) && plainWord.MatchString(value) {
+	for _, candidate := range candidates {
+		value, description, _ := strings.Cut(candidate, "\t")
+		if strings.HasPrefix(value, word) && shellSafeWord.MatchString(value) {
 			matches = append(matches,
 				strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
 		}

@@ -29,7 +29,7 @@ func newCommandTree() commandTree {
 		CompletionOptions:          cobra.CompletionOptions{DisableDefaultCmd: true},
 	}}
 	byName := map[string]*cobra.Command{}
-	child := func(parent *cobra.Command, name, word string) *cobra.Command {
+	findOrAddChild := func(parent *cobra.Command, name, word string) *cobra.Command {
 		if byName[name] == nil {
 			byName[name] = &cobra.Command{
 				Use:                        word,
@@ -43,9 +43,9 @@ func newCommandTree() commandTree {
 	}
 	for _, c := range allCommands() {
 		noun, verb, hasVerb := strings.Cut(c.Name, " ")
-		node := child(t.root, noun, noun)
+		node := findOrAddChild(t.root, noun, noun)
 		if hasVerb {
-			node = child(node, c.Name, verb)
+			node = findOrAddChild(node, c.Name, verb)
 		}
 		node.Hidden, t.commandOf[node] = c.Hidden, &c
 		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands

@@ -186,14 +186,14 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	if err != nil {
 		return nil, err
 	}
-	var a, b bytes.Buffer
-	if err := errors.Join(fromFile.Dump(&a), withFlags.Dump(&b)); err != nil {
+	var fileDump, b bytes.Buffer
+	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&b)); err != nil {
 		return nil, err
 	}
 	withoutComments := func(b *bytes.Buffer) string {
 		return strings.NewReplacer(" # given", "", " # default", "").Replace(b.String())
 	}
-	if withoutComments(&a) != withoutComments(&b) {
+	if withoutComments(&fileDump) != withoutComments(&b) {
 		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",
 			path)
 	}
@@ -221,20 +221,20 @@ func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
 	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
-	remaining := map[string]string{"data": "."}
+	unwritten := map[string]string{"data": "."}
 	for k, v := range values {
-		remaining[k] = v
+		unwritten[k] = v
 	}
-	if _, ok := remaining["capture.external_net"]; !ok {
+	if _, ok := unwritten["capture.external_net"]; !ok {
 		b.WriteString(config.NewSiteDefaults)
 	}
 	section := ""
 	for _, k := range config.Keys() {
-		v, ok := remaining[k.Path]
+		v, ok := unwritten[k.Path]
 		if !ok {
 			continue
 		}
-		delete(remaining, k.Path)
+		delete(unwritten, k.Path)
 		name := k.Path
 		if s, rest, nested := strings.Cut(k.Path, "."); nested {
 			if s != section {
@@ -254,7 +254,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		fmt.Fprintf(&b, "%s: %s\n", name, v)
 	}
 	// Any key that is still left is unknown.
-	for k := range remaining {
+	for k := range unwritten {
 		return command.Usagef("unknown key %q; `fengsui help config` lists the keys", k)
 	}
 	abs, err := filepath.Abs(dir)

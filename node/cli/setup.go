@@ -196,7 +196,7 @@ func (s *setup) printLine(zh, en string, args ...any) {
 // runs in this process, and nil otherwise.
 func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedNode, error) {
 	_, err := os.Stat(filepath.Join(s.data, config.FileName))
-	fresh := errors.Is(err, fs.ErrNotExist)
+	isNewNode := errors.Is(err, fs.ErrNotExist)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf(
 			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
@@ -208,7 +208,7 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 	if err := s.checkOwner(); err != nil {
 		return nil, err
 	}
-	if fresh {
+	if isNewNode {
 		_ = os.Remove(filepath.Join(s.data, joiningName)) // left by a run that ended before it wrote the configuration
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
@@ -347,7 +347,7 @@ func (s *setup) defaultName() string {
 // initNode runs `fengsui node init`.
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
-	joining := filepath.Join(s.data, joiningName)
+	joiningMarker := filepath.Join(s.data, joiningName)
 	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
 	args := []string{
 		"--json",
@@ -372,10 +372,10 @@ func (s *setup) initNode(ctx context.Context) error {
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
 			}.Begin(ctx, "node init").Stderr
 		}
-		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarker, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
-	} else if _, err := os.Stat(joining); err == nil && !isEnrolled(s.data) {
+	} else if _, err := os.Stat(joiningMarker); err == nil && !isEnrolled(s.data) {
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
@@ -384,7 +384,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
 		return fmt.Errorf("read the output of node init: %w", err)
 	}
-	_ = os.Remove(joining) // the marker is ignored once the node is enrolled
+	_ = os.Remove(joiningMarker) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
 		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
 		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",

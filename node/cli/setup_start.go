@@ -131,8 +131,8 @@ func (s *setup) addConsole() error {
 	if err != nil {
 		return err
 	}
-	more := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
-	if _, err := config.Parse(path, s.data, append(old, more...)); err != nil {
+	consoleSection := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
+	if _, err := config.Parse(path, s.data, append(old, consoleSection...)); err != nil {
 		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again",
 			path, address)
 	}
@@ -140,7 +140,7 @@ func (s *setup) addConsole() error {
 	if err != nil {
 		return err
 	}
-	_, err = file.WriteString(more)
+	_, err = file.WriteString(consoleSection)
 	return errors.Join(err, file.Close())
 }
 
