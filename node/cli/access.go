@@ -41,6 +41,8 @@ func joinTranslated[T ~string](f *command.Flags, items []T) string {
 	return cmp.Or(strings.Join(words, f.T(", ")), "-")
 }
 
+// userChangeCommand returns the command "user change". As in the other commands of this file, the second argument of
+// AtNode describes the command's positional argument, or is "" if it takes none.
 func userChangeCommand() command.Command {
 	return command.AtNode(command.Command{
 		Name:    "user change",
@@ -57,7 +59,7 @@ func userChangeCommand() command.Command {
 		return func(ctx context.Context, c *api.Client) error {
 			change := api.UserChange{Roles: parseListFlag[user.Role](roles), Groups: parseListFlag[string](groups)}
 			if *resume {
-				// Stopped holds the reason for disabling an account, so an empty one enables it again.
+				// An empty reason enables the account again.
 				change.DisabledReason = new("")
 			} else if roles == nil && groups == nil {
 				return command.Usagef("want --role, --group or --resume")
@@ -83,6 +85,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
     fengsui user rules --length 14 --second policies,sites`,
 	}, "", func(f *command.Flags) command.Action {
 		var approvalClasses command.List
+		// --second lists the classes of action that need the approval of a second person.
 		f.Var(&approvalClasses, "second", "what takes a second person")
 		// Each numeric rule gets a flag of the same name. Bounds lists the rules with their ranges and pointers to
 		// their values.
@@ -180,6 +183,7 @@ func groupSetCommand() command.Command {
 	}, "the name of one group", func(f *command.Flags) command.Action {
 		var roles, networks command.List
 		f.Var(&roles, "role", "what its members may do")
+		// The members of the group see the alerts of these networks as their own.
 		f.Var(&networks, "network", "whose alerts are their own")
 		external := f.String("external",
 			"", "the group in LDAP (its DN) or at the OpenID provider whose members are members")
@@ -253,6 +257,7 @@ in their own console and present it at this one. Prints the admission's id.
 	}, "the code of one site above", func(f *command.Flags) command.Action {
 		var roles command.List
 		f.Var(&roles, "role", "what they may do here")
+		// --name is the visitor's login name at the site above.
 		name := f.String("name", "", "by which they log in at home")
 		duration := f.Duration("for", 0, "how long, up to a year")
 		f.Alias("duration", "for")
@@ -389,6 +394,7 @@ func requestDecideCommand(verb, action, summary string) command.Command {
 
     fengsui request ` + verb + ` 7`,
 	}, "the number of one request", func(f *command.Flags) command.Action {
+		// The reason is shown to the requester.
 		why := f.String("why", "", "for who asked")
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {

@@ -56,6 +56,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	defaults, readErr := node.RestoreDefaults(*from, string(key))
+	// The advertised address in the backup belongs to the old listen address.
 	if configFlags.Values["listen"] != "" {
 		delete(defaults, "advertise")
 	}
@@ -158,6 +159,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if !*f.JSON {
 		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n",
 			r.Site, r.Node, r.Index, beijing.Format(r.DataAsOf, time.DateTime))
+		// With --json, a completed recovery prints nothing more. A dry run goes on to the error below.
 	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
 		return err
 	}

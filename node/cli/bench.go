@@ -163,6 +163,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 	); err != nil {
 		return err
 	}
+	// A heading that ends in ">" aligns its column to the right.
 	t := terminal.NewTable("query", "seconds>", "processor>", "× the bare engine>", "found>")
 	for _, q := range r.Queries {
 		t.Row(command.Word(q.Name), fmt.Sprintf("%.3f", q.Seconds), fmt.Sprintf("%.3f", q.CPU),

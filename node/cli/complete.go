@@ -148,6 +148,7 @@ func completeCommand(
 	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
 		candidates := []string{"--help"}
 		f.VisitAll(func(known *flag.Flag) {
+			// Do not offer hidden flags or the short form -o. Offer --yes only if the synopsis lists it.
 			if !f.Hidden(known.Name) && known.Name != "o" &&
 				(known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
 				candidates = append(candidates, "--"+known.Name)
@@ -180,6 +181,7 @@ func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendi
 			pendingFlag = ""
 		case name == "":
 			positional = append(positional, arg)
+		// The next argument is this flag's value. --wait is excluded because its value is optional.
 		case !hasValue && f.Lookup(name) != nil && !command.IsBoolFlag(f.Lookup(name)) && name != "wait":
 			pendingFlag = name
 			continue

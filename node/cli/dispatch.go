@@ -47,6 +47,7 @@ func newCommandTree() commandTree {
 		if hasVerb {
 			node = findOrAddChild(node, c.Name, verb)
 		}
+		// Hide the tree node if its command is hidden, and remember which command it stands for.
 		node.Hidden, t.commandOf[node] = c.Hidden, &c
 		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands
 	}
@@ -111,8 +112,8 @@ func leadingFlags(args []string) (leading, rest []string) {
 	return leading, args
 }
 
-// withoutNodeFlags drops the flags that select a node, so that a shell alias such as "fengsui --data DIR" also works
-// for commands such as help and version.
+// withoutNodeFlags drops the flags that select the server to contact, so that a shell alias such as "fengsui --data
+// DIR" also works for commands such as help and version.
 func withoutNodeFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
 		name, _, hasValue := command.SplitFlag(leading[0])
@@ -144,7 +145,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 	switch {
 	case c == nil:
 		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNodeFlags(leading), rest))
-	case c.Hidden: // a child process of the node
+	case c.Hidden: // an internal command, which the server runs as a child process
 		return report(e, typed, c.Run(ctx, e, rest))
 	case slices.Contains([]string{"help", "version", "completion", "man", "api"}, c.Name):
 		leading = withoutNodeFlags(leading)
@@ -159,6 +160,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 
 // runNoun handles a command line that names no command. It prints the noun's help page, or a suggestion.
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
+	// The last argument says that the output is not an endless stream.
 	args, err := command.CommonFlags(e, args, false)
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
 	page := rootHelp(e)
@@ -166,6 +168,7 @@ func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, a
 		page = nounHelp(e, node.Name())
 	}
 	switch {
+	// The error is printed below.
 	case err != nil:
 	case len(args) > 0 && isHelpFlag(args[0]):
 		return report(e, typed, e.End(printText(e, page)))
@@ -177,6 +180,7 @@ func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, a
 		e.Notef("%s", page)
 		return command.ExitUsage
 	}
+	// The last argument leaves out the pointer to the help page.
 	printError(e, typed, err, false)
 	return command.ExitUsage
 }

@@ -133,6 +133,7 @@ func nounHelp(e command.Env, noun string) string {
 		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
 }
 
+// olderNamesNote returns a note that names the former spelling of a renamed command or noun, or "" if there is none.
 func olderNamesNote(e command.Env, listed string) string {
 	if older := spellings(listed)[0]; older != listed {
 		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
@@ -187,6 +188,7 @@ func printConfigHelp(e command.Env) error {
 	}
 	for _, k := range config.Keys() {
 		switch {
+		// No environment variable overrides this key.
 		case k.Env == "":
 		case chinese:
 			t.Row("# "+k.Env, k.Path)

@@ -60,6 +60,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
 	invite := f.String("invite", "", "file with the token")
+	// The wait is unlimited unless --wait or --timeout gives a duration.
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
@@ -186,6 +187,7 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	if err != nil {
 		return nil, err
 	}
+	// Compare the settings with and without the flags, ignoring the comments that tell where each value came from.
 	var fileDump, b bytes.Buffer
 	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&b)); err != nil {
 		return nil, err
@@ -248,6 +250,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 				items = append(items, strconv.Quote(strings.TrimSpace(item)))
 			}
 			v = "[" + strings.Join(items, ", ") + "]"
+			// Quote everything except whole numbers and booleans.
 		} else if strings.Trim(v, "0123456789") != "" && v != "true" && v != "false" {
 			v = strconv.Quote(v)
 		}

@@ -48,6 +48,8 @@ func supervise(
 	cfg := readConfig()
 	// A supervisor sets EnvRelease for the program that it starts.
 	supervised := e.Getenv(upgrade.EnvRelease) != ""
+	// Run the node in this process if the data directory is unknown, or if this process already has a supervisor and
+	// need not supervise a trial run itself.
 	if cfg.Data == "" || supervised && !mustSuperviseTrial(e, cfg.Data) {
 		return upgrade.ErrSwitch
 	}
@@ -122,6 +124,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		return err
 	case ctx.Err() != nil:
 		return nil
+	// There is no supervisor, so this process becomes one below.
 	case e.Getenv(upgrade.EnvRelease) == "":
 	case mustSuperviseTrial(e, data):
 		execProgram = upgrade.ExecTied

@@ -134,7 +134,9 @@ func (s *setup) parse(args []string) error {
 	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
 	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invite, "invite", "", "file with the token")
+	// The wait is unlimited unless --wait or --timeout gives a duration.
 	s.timeout = f.WaitFor(0, 0)
+	// With --foreground, the command prints until it is interrupted.
 	f.Stream("foreground")
 	f.StringVar(&s.user, "user", "admin", "name of the first account")
 	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
@@ -375,6 +377,7 @@ func (s *setup) initNode(ctx context.Context) error {
 		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarker, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
+		// An earlier run began to join a parent. Going on without its invitation would create a separate site.
 	} else if _, err := os.Stat(joiningMarker); err == nil && !isEnrolled(s.data) {
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
 	}
@@ -464,8 +467,7 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 		}
 	}
 	for _, u := range users {
-		// Fresh means that the initial password has not been changed, and Stopped is the reason why an account is
-		// disabled.
+		// Only an enabled administrator or auditor who still has the initial password and no second factor gets a link.
 		if !u.MustChangePassword || len(u.Factors) > 0 || u.DisabledReason != "" ||
 			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue

@@ -171,6 +171,7 @@ func unitFor(root, data string) string {
 // checkOwner prevents root from running another user's node, because that user could not open the files afterwards.
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
+	// There is no conflict if the node does not exist yet, the current user owns it, or systemd will run it.
 	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() ||
 		!s.foreground && unitFor("/", s.data) != "" {
 		return nil
@@ -301,6 +302,7 @@ func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
 	unit := unitFor("/", s.data)
+	// Recommend systemctl if setup started the unit, or if the process belongs to the unit's cgroup.
 	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" &&
 		(r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
 		r.Stop = "systemctl stop " + unit

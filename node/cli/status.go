@@ -198,6 +198,7 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 		line += e.Sprintf(", %d still to be fetched", h.Missing)
 	}
 	for _, p := range h.Parts {
+		// This site's part of the history is over its share of the quota, so the site was told to wait.
 		if p.Waits {
 			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20,
 				p.Share>>20)

@@ -28,6 +28,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 			var roles, groups command.List
 			f.Var(&groups, "group", "groups whose roles it has too")
 			f.Var(&roles, "role", "what the account may do; more than one, separated by commas")
+			// --full is the user's full name.
 			full := f.String("full", "", "what people call them")
 			unit := f.String("unit", "", "where they work")
 			phone := f.String("phone", "", "where they can be reached")
@@ -54,6 +55,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 				if err != nil {
 					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
 				}
+				// The account expires at the end of the given day.
 				r.Until = day.AddDate(0, 0, 1)
 			}
 			c, err := f.Client()
