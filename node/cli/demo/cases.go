@@ -45,13 +45,13 @@ func openCaseWithEntries(
 }
 
 // phoneReport returns a case entry for a report by telephone from caller, at office, to the person who answered.
-func phoneReport(office, caller, answered string, at time.Time) cases.Entry {
+func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:   "报告",
 		By:     office,
 		Stated: caller,
 		At:     at,
-		Attrs:  formFields{"via": "电话", "answered": answered},
+		Attrs:  formFields{"via": "电话", "answered": answeredBy},
 	}
 }
 
@@ -117,7 +117,7 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 
 // createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest.
 func createTickets(ctx context.Context, c *api.Client) error {
-	ticket := func(address string, severity int, title, found, impact string, tasks ...string) cases.Opening {
+	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.Opening {
 		return cases.Opening{
 			Kind:     cases.KindTicket,
 			Source:   "check",
@@ -125,7 +125,7 @@ func createTickets(ctx context.Context, c *api.Client) error {
 			Address:  address,
 			Severity: severity,
 			Title:    title,
-			Text:     found,
+			Text:     description,
 			Tasks:    tasks,
 			Fields:   formFields{"影响程度": impact},
 		}

@@ -54,7 +54,7 @@ func grow(t *testing.T) *tree {
 		t.Fatal(err)
 	}
 	life, cancel := context.WithCancel(context.Background())
-	s := &scenario{lab: l, out: newPrinter(t.Output(), true, os.Getenv), watch: newWatcher(), opts: Options{}}
+	s := &scenario{lab: l, out: newPrinter(t.Output(), true, os.Getenv), watcher: newWatcher(), opts: Options{}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			for _, n := range l.Nodes {
@@ -85,7 +85,7 @@ func grow(t *testing.T) *tree {
 func noRaces(t *testing.T, l *Lab) {
 	t.Helper()
 	for _, n := range l.Nodes {
-		b, err := os.ReadFile(n.log)
+		b, err := os.ReadFile(n.logPath)
 		if err != nil {
 			t.Errorf("log of %s: %v", n.ID(), err)
 		}
@@ -131,14 +131,14 @@ func (tr *tree) killDuringBurst(i int, victim *Node, moment time.Duration) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), chaosBudget)
 	defer cancel()
-	before, _ := tr.watch.count(tierCounty)
+	before, _ := tr.watcher.count(tierCounty)
 	burst := make(chan error, 1)
 	go func() { _, err := tr.replay(ctx, 3, 0); burst <- err }()
 	select {
 	case <-time.After(moment):
 	case <-ctx.Done():
 	}
-	atKill, _ := tr.watch.count(tierProvince)
+	atKill, _ := tr.watcher.count(tierProvince)
 	tr.must(victim.Kill())
 	tr.must(victim.Start(ctx))
 	tr.must(tr.lab.AwaitHealthy(ctx, victim))
@@ -153,7 +153,7 @@ func (tr *tree) killDuringBurst(i int, victim *Node, moment time.Duration) {
 		}
 	}
 	a := tr.settled(ctx)
-	after, _ := tr.watch.count(tierCounty)
+	after, _ := tr.watcher.count(tierCounty)
 	t.Logf("kill %2d: %s after %3d ms of the burst, %4d of its alerts at the province; %4d alerts, ledgers %d = %d = %d",
 		i, victim.ID(), moment.Milliseconds(), atKill-before, after-before, a.county, a.city, a.province)
 }
@@ -185,8 +185,8 @@ func (tr *tree) settled(ctx context.Context) ledgerComparison {
 	for _, r := range own {
 		held[r.ID] = true
 	}
-	tr.must(tr.watch.wait(ctx, tierProvince, len(own)))
-	for _, c := range tr.watch.since(0) {
+	tr.must(tr.watcher.wait(ctx, tierProvince, len(own)))
+	for _, c := range tr.watcher.since(0) {
 		if !held[c.alert.ID] {
 			t.Errorf("record %s was committed and is gone", c.alert.ID)
 		}
@@ -204,14 +204,14 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	tr := grow(t)
 	ctx, cancel := context.WithTimeout(t.Context(), chaosBudget)
 	defer cancel()
-	frozen := tr.lab.Node(sibling + "/n1")
+	frozen := tr.lab.Node(siblingCounty + "/n1")
 	measure := func() (p50, p99 time.Duration) {
-		from := tr.watch.len()
+		from := tr.watcher.len()
 		_, err := tr.replay(ctx, 1, replaySpeed)
 		tr.must(err)
 		tr.settled(ctx)
 		var all []time.Duration
-		for _, c := range tr.watch.since(from) {
+		for _, c := range tr.watcher.since(from) {
 			all = append(all, c.latency(tierProvince))
 		}
 		return quantile(all, 0.5), quantile(all, 0.99)
@@ -249,7 +249,7 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 		status[a.Site] = a.Status
 	}
 	if status[county] != "answered" || status[province] != "answered" ||
-		status[sibling] != "late" && status[sibling] != "offline" {
+		status[siblingCounty] != "late" && status[siblingCounty] != "offline" {
 		t.Errorf("%v", status)
 	}
 
@@ -260,7 +260,7 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	tr.must(poll(ctx, func() (bool, error) {
 		s, err := tr.lab.Node(province+"/n1").Client().PolicyStatus(ctx, "", kindRules, policyName)
 		return slices.ContainsFunc(s.Nodes, func(n api.PolicyState) bool {
-			return n.Site == sibling && n.Version == s.Policy.Version && n.State == "applied"
+			return n.Site == siblingCounty && n.Version == s.Policy.Version && n.State == "applied"
 		}), err
 	}))
 }
@@ -299,7 +299,7 @@ func TestLabSurvivesABadStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = l.Close() })
-	nodes, err := l.Reserve(province, "n1")
+	nodes, err := l.ReserveNodes(province, "n1")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,7 +53,7 @@ func TestFullDiskLosesNothingAccepted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	nodes, err := l.Reserve(county, "n1")
+	nodes, err := l.ReserveNodes(county, "n1")
 	must(err)
 	n := nodes[0]
 	s := &scenario{lab: l}

@@ -97,7 +97,7 @@ func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error
 	}); err != nil {
 		return nil, fmt.Errorf("issue the demo's rules: %w", err)
 	}
-	codes := append([]string{county, sibling}, cities()[1:max(1, s.opts.Cities)]...)
+	codes := append([]string{county, siblingCounty}, cities()[1:max(1, s.opts.Cities)]...)
 	for i, code := range codes {
 		// The first site is the busiest, with 33 events in its peak hour. Each further site has fewer.
 		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
@@ -109,7 +109,7 @@ func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error
 	return sites, s.feedTraces(ctx, sites[0].node, sites[0].Breach(time.Now()))
 }
 
-func (s *scenario) startSiteDay(ctx context.Context, code string, perHour float64) (trafficSite, error) {
+func (s *scenario) startSiteDay(ctx context.Context, code string, peakEventsPerHour float64) (trafficSite, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	if len(s.lab.Site(code)) == 0 {
@@ -117,7 +117,7 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, perHour float6
 			return trafficSite{}, err
 		}
 	}
-	site := trafficSite{day.New(code, siteName(code), perHour), s.lab.Site(code)[0]}
+	site := trafficSite{day.New(code, siteName(code), peakEventsPerHour), s.lab.Site(code)[0]}
 	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
 		return site, err
 	}

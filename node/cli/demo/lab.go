@@ -94,8 +94,8 @@ func (l *Lab) Failure() error { return l.failure }
 
 func (l *Lab) fail(err error) { l.failOnce.Do(func() { l.failure = err; close(l.failed) }) }
 
-// Reserve adds nodes with free ports.
-func (l *Lab) Reserve(site string, names ...string) ([]*Node, error) {
+// ReserveNodes adds nodes with free ports.
+func (l *Lab) ReserveNodes(site string, names ...string) ([]*Node, error) {
 	var out []*Node
 	for _, name := range names {
 		addr, err := l.freePort()
@@ -104,8 +104,8 @@ func (l *Lab) Reserve(site string, names ...string) ([]*Node, error) {
 		}
 		data := filepath.Join(l.Dir, site+"-"+name)
 		out = append(out, &Node{
-			Site: site, Name: name, Data: data, Addr: addr, lab: l, host: l.spawner,
-			client: api.NewClient(filepath.Join(data, api.SocketName)), log: logName(l.Dir, site, name),
+			Site: site, Name: name, Data: data, Addr: addr, lab: l, spawner: l.spawner,
+			client: api.NewClient(filepath.Join(data, api.SocketName)), logPath: logName(l.Dir, site, name),
 		})
 	}
 	l.Nodes = append(l.Nodes, out...)
@@ -187,19 +187,19 @@ func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings .
 	for _, s := range settings {
 		args = append(args, "--set", s)
 	}
-	_, err := l.callOn(ctx, n.host, invite, args...)
+	_, err := l.runBinaryOn(ctx, n.spawner, invite, args...)
 	return err
 }
 
 // InviteNode asks a running node for an invitation token for another node of its site.
 func (l *Lab) InviteNode(ctx context.Context, at *Node, name string) (string, error) {
-	out, err := l.call(ctx, "", "node", "invite", name, "--data", at.Data)
+	out, err := l.runBinary(ctx, "", "node", "invite", name, "--data", at.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
 // InviteSite asks a running node for an invitation token for a child site.
 func (l *Lab) InviteSite(ctx context.Context, at *Node, site, name string) (string, error) {
-	out, err := l.call(ctx, "", "site", "invite", site, "--name", name, "--data", at.Data)
+	out, err := l.runBinary(ctx, "", "site", "invite", site, "--name", name, "--data", at.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
@@ -220,7 +220,7 @@ func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
 	if err != nil {
 		return fmt.Errorf("wait for the request of %s: %w", site, err)
 	}
-	_, err = l.call(ctx, "", "site", "approve", site, "--data", at.Data)
+	_, err = l.runBinary(ctx, "", "site", "approve", site, "--data", at.Data)
 	return err
 }
 

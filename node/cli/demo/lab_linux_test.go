@@ -105,7 +105,7 @@ func (m *machines) until(try func() error) {
 
 // fengsui runs a command, as an operator would.
 func (tr *tree) fengsui(ctx context.Context, line string) (string, error) {
-	out, err := tr.lab.call(ctx, "", strings.Fields(line)...)
+	out, err := tr.lab.runBinary(ctx, "", strings.Fields(line)...)
 	if p, failed := errors.AsType[*ProcessError](err); failed {
 		err = fmt.Errorf("%w: %s", err, p.Log)
 	}
@@ -116,7 +116,7 @@ func (m *machines) grow(seed uint64) {
 	l := m.lab
 	ids := []string{
 		province + "/n1", province + "/n2", province + "/n3",
-		city + "/n1", otherCity + "/n1", county + "/n1", sibling + "/n1",
+		city + "/n1", otherCity + "/n1", county + "/n1", siblingCounty + "/n1",
 	}
 	m.net, m.books = faultnet.NewSwitch(len(ids), seed), &reconciler{lab: l}
 	m.t.Cleanup(func() { m.must(m.net.Close()) })
@@ -125,12 +125,12 @@ func (m *machines) grow(seed uint64) {
 	trust := "upgrade.keys=" + key
 	for i, id := range ids {
 		site, name, _ := strings.Cut(id, "/")
-		_, err := l.Reserve(site, name)
+		_, err := l.ReserveNodes(site, name)
 		m.must(err)
 		n := l.Node(id)
-		n.host = newSpawner()
-		m.t.Cleanup(func() { m.must(n.Kill()); n.host.close() })
-		m.must(n.host.do(func() error { ip, err := m.net.Plug(i); n.Addr = ip + ":7400"; return err }))
+		n.spawner = newSpawner()
+		m.t.Cleanup(func() { m.must(n.Kill()); n.spawner.close() })
+		m.must(n.spawner.do(func() error { ip, err := m.net.Plug(i); n.Addr = ip + ":7400"; return err }))
 		token := ""
 		if name != "n1" {
 			token, err = l.InviteNode(m.ctx, l.Nodes[0], name)

@@ -62,13 +62,13 @@ func (p *printer) printTitle() {
 }
 
 // beginStep starts a step, and prints its symbol and its English and Chinese headings.
-func (p *printer) beginStep(step, sign, heading, chinese string) {
+func (p *printer) beginStep(step, symbol, heading, chineseHeading string) {
 	p.stepStart = time.Now()
 	p.stepName = step
 	p.stepNumber++
 	if !p.json {
 		p.write("")
-		p.write(fmt.Sprintf("  %s  %s  %s", p.style.Warn(sign), p.style.Bold(heading), p.style.Dim(chinese)))
+		p.write(fmt.Sprintf("  %s  %s  %s", p.style.Warn(symbol), p.style.Bold(heading), p.style.Dim(chineseHeading)))
 	}
 }
 
@@ -165,7 +165,7 @@ func formatDuration(d time.Duration) string {
 }
 
 // printSummary prints the last line: b in text mode, or summary in JSON mode.
-func (p *printer) printSummary(b Balance, summary any) {
+func (p *printer) printSummary(balance Balance, summary any) {
 	if p.json {
 		p.writeJSON(summary)
 		return
@@ -173,6 +173,6 @@ func (p *printer) printSummary(b Balance, summary any) {
 	p.write("")
 	p.write("  " + p.style.Good("✓") +
 		" " +
-		p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d", b.Detected,
-			b.City, b.Province, b.Lost, b.Duplicated)))
+		p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d", balance.Detected,
+			balance.City, balance.Province, balance.Lost, balance.Duplicated)))
 }

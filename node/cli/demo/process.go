@@ -32,11 +32,11 @@ type Node struct {
 	Data       string // data directory
 	Addr       string // UDP address
 
-	lab    *Lab
-	host   *spawner // starts its processes; the lab's, unless the node has a network namespace of its own
-	client *api.Client
-	log    string
-	userns bool // start in a user namespace of its own, for the right to make a network namespace
+	lab     *Lab
+	spawner *spawner // starts its processes; the lab's, unless the node has a network namespace of its own
+	client  *api.Client
+	logPath string
+	userns  bool // start in a user namespace of its own, for the right to make a network namespace
 
 	mu      sync.Mutex
 	running *nodeProcess // nil while it does not run
@@ -85,7 +85,7 @@ func (n *Node) failure(err error) error { return &ProcessError{n.ID(), err, n.Lo
 
 // LogTail returns the last lines of the node's log.
 func (n *Node) LogTail() []string {
-	f, err := os.Open(n.log)
+	f, err := os.Open(n.logPath)
 	if err != nil {
 		return nil
 	}
@@ -134,7 +134,7 @@ func (n *Node) launch() (*nodeProcess, error) {
 	if n.running != nil {
 		return nil, fmt.Errorf("start %s: it is running", n.ID())
 	}
-	log, err := os.OpenFile(n.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	log, err := os.OpenFile(n.logPath, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open log of %s: %w", n.ID(), err)
 	}
@@ -147,7 +147,7 @@ func (n *Node) launch() (*nodeProcess, error) {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
 	proc := &nodeProcess{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
-	if err := n.host.do(cmd.Start); err != nil {
+	if err := n.spawner.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
 	n.running = proc
@@ -270,12 +270,12 @@ func (l *Lab) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// call runs a command of this binary to its end and returns its standard output.
-func (l *Lab) call(ctx context.Context, stdin string, args ...string) ([]byte, error) {
-	return l.callOn(ctx, l.spawner, stdin, args...)
+// runBinary runs a command of this binary to its end and returns its standard output.
+func (l *Lab) runBinary(ctx context.Context, stdin string, args ...string) ([]byte, error) {
+	return l.runBinaryOn(ctx, l.spawner, stdin, args...)
 }
 
-func (l *Lab) callOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
+func (l *Lab) runBinaryOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
 	cmd := l.command(args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdin = strings.NewReader(stdin)

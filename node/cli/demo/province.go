@@ -27,11 +27,11 @@ const (
 // ledger. Only the province has an event store.
 type provinceScenario struct {
 	*scenario
-	began      time.Time
-	top        *Node
-	counties   []*Node
-	reconciler *reconciler
-	peakMemory uint64 // highest total memory of all processes, sampled between steps
+	began        time.Time
+	provinceNode *Node
+	counties     []*Node
+	reconciler   *reconciler
+	peakMemory   uint64 // highest total memory of all processes, sampled between steps
 }
 
 func (s *scenario) provinceSteps() []step {
@@ -81,15 +81,15 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	for i, codes := range [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]} {
 		before := len(l.Nodes)
 		for _, code := range codes {
-			if _, err := l.Reserve(code, "n1"); err != nil {
+			if _, err := l.ReserveNodes(code, "n1"); err != nil {
 				return err
 			}
 		}
-		p.top = l.Nodes[0]
+		p.provinceNode = l.Nodes[0]
 		// The counties are added last, so this ends up as their nodes.
 		p.counties = l.Nodes[before:]
 		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
-			if n == p.top {
+			if n == p.provinceNode {
 				return l.startFirstNode(ctx, n, nil)
 			}
 			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)),
@@ -107,7 +107,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	if err := p.awaitOnlineSites(ctx, len(l.Nodes)-1); err != nil {
 		return err
 	}
-	tree, err := l.call(ctx, "", "topology", "show", "--data", p.top.Data)
+	tree, err := l.runBinary(ctx, "", "topology", "show", "--data", p.provinceNode.Data)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 func (p *provinceScenario) awaitOnlineSites(ctx context.Context, want int) error {
 	seen := 0
 	err := poll(ctx, func() (bool, error) {
-		tree, err := p.top.Client().Topology(ctx)
+		tree, err := p.provinceNode.Client().Topology(ctx)
 		seen = countOnline(tree)
 		return seen == want, err
 	})
@@ -144,7 +144,7 @@ func countOnline(site api.TopologySite) (n int) {
 // measureIdle measures the CPU and memory use of an idle province node and county node.
 func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	p.out.beginStep("idle", "静", "Nothing happens; what does that cost?", "空闲：处理器与内存")
-	nodes := []*Node{p.top, p.counties[0]}
+	nodes := []*Node{p.provinceNode, p.counties[0]}
 	before := []resourceUsage{measureUsage(nodes[0]), measureUsage(nodes[1])}
 	if !task.Sleep(ctx, idleDuration) {
 		return context.Cause(ctx)
@@ -171,7 +171,7 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 		return err
 	}
 	p.out.row(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)),
-		formatDuration(rules.last))
+		formatDuration(rules.maxDelay))
 	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil, "")
 	if err != nil {
 		return err
@@ -184,10 +184,10 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	}
 	p.out.row(block.label(),
 		fmt.Sprintf("in the kernels of %d of %d counties; the last had dealt with it after", enforced, len(p.counties)),
-		formatDuration(block.last))
+		formatDuration(block.maxDelay))
 	p.out.endStep(map[string]any{
-		"ruleset_ms":         ms(rules.last),
-		"blocklist_ms":       ms(block.last),
+		"ruleset_ms":         ms(rules.maxDelay),
+		"blocklist_ms":       ms(block.maxDelay),
 		"counties_enforcing": enforced,
 	})
 	return nil
@@ -219,7 +219,7 @@ func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
 
 // querySubtree queries the whole tree, checks that exactly wantAnswers sites answer, and returns the query's duration.
 func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (time.Duration, error) {
-	r, err := p.top.Client().Query(ctx, api.QueryRequest{
+	r, err := p.provinceNode.Client().Query(ctx, api.QueryRequest{
 		Expr:     "*",
 		Scope:    "subtree",
 		Deadline: queryDeadline,

@@ -34,7 +34,7 @@ type Options struct {
 	Stdin          io.Reader // commands in interactive mode, one per line; may be nil
 	Stdout, Stderr io.Writer
 	Getenv         func(string) string
-	Lab            func(*Lab) // if set, called once with the lab before any node starts; for tests
+	OnLab          func(*Lab) // if set, called once with the lab before any node starts; for tests
 }
 
 // StepError reports which step of the scenario failed.
@@ -53,8 +53,8 @@ func (e *StepError) Unwrap() error { return e.Err }
 type Summary struct {
 	Balance
 	// from detection in the county to arrival at the province, without load
-	UpP50 float64 `json:"up_ms_p50"`
-	UpP99 float64 `json:"up_ms_p99"`
+	UpstreamP50 float64 `json:"up_ms_p50"`
+	UpstreamP99 float64 `json:"up_ms_p99"`
 	// from issuing the rule set to its application at the last node
 	PolicyMS        float64 `json:"policy_ms"`
 	OfflineDetected int     `json:"offline_detected"` // alerts the county raised while it was cut off
@@ -87,8 +87,8 @@ func Run(ctx context.Context, o Options) (err error) {
 			fmt.Fprintf(o.Stderr, "kept %s\n", l.Dir)
 		}
 	}()
-	if o.Lab != nil {
-		o.Lab(l)
+	if o.OnLab != nil {
+		o.OnLab(l)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -99,7 +99,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		case <-ctx.Done():
 		}
 	}()
-	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watch: newWatcher()}
+	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
 	defer s.wg.Wait() // the alert tails end with ctx
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {

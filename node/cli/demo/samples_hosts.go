@@ -57,7 +57,7 @@ func (s *sampleLoader) startAgent(ctx context.Context, token, name, permitRootLo
 			return err
 		}
 	}
-	if _, err := s.lab.call(ctx, token, "agent", "enrol", "-", "--name", name, "--data", data); err != nil {
+	if _, err := s.lab.runBinary(ctx, token, "agent", "enrol", "-", "--name", name, "--data", data); err != nil {
 		return err
 	}
 	cmd := s.lab.command("agent", "run", "--data", data, "--system", system, "--hear", "off")

@@ -11,21 +11,21 @@ import (
 
 // scenario holds the state of one run of the demo.
 type scenario struct {
-	opts  Options
-	lab   *Lab
-	out   *printer
-	watch *watcher
-	wg    sync.WaitGroup // background goroutines, such as alert tails
-	pcap  string
-	rules []byte
+	opts    Options
+	lab     *Lab
+	out     *printer
+	watcher *watcher
+	wg      sync.WaitGroup // background goroutines, such as alert tails
+	pcap    string
+	rules   []byte
 
-	mu      sync.Mutex
-	raised  uint64 // alert records that the replays wrote to the county's ledger
-	perPass int    // alert records from one replay of the capture
+	mu            sync.Mutex
+	raised        uint64 // alert records that the replays wrote to the county's ledger
+	alertsPerPass int    // alert records from one replay of the capture
 
 	blocked []string // entries blocked in the county's kernel, as read back
-	// balanced is the number of the county's alert records in the latest reconciliation of a site's streams.
-	balanced uint64
+	// reconciledAlerts is the number of the county's alert records in the latest reconciliation of a site's streams.
+	reconciledAlerts uint64
 
 	closedIncident string // case number of the county's closed incident
 
@@ -49,8 +49,8 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 		}
 	}
 	if s.opts.Small {
-		grow := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
-		return []step{{"start", withTimeout(grow)}, {"policy", withTimeout(s.policy)}, {"block", withTimeout(s.block)}}
+		buildTree := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
+		return []step{{"start", withTimeout(buildTree)}, {"policy", withTimeout(s.policy)}, {"block", withTimeout(s.block)}}
 	}
 	return []step{
 		{"start", withTimeout(s.start)},
@@ -70,7 +70,7 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 // start builds the tree of sites through the real registration.
 func (s *scenario) start(ctx context.Context) error {
 	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
-	spans, err := s.lab.BuildTree(ctx)
+	durations, err := s.lab.BuildTree(ctx)
 	if err != nil {
 		return err
 	}
@@ -79,10 +79,10 @@ func (s *scenario) start(ctx context.Context) error {
 		{"", province, "root of trust; three nodes vote"},
 		{"└ ", city, "invited, asked, approved by the province; three nodes vote"},
 		{"  ├ ", county, "invited, asked, approved by the city; sees traffic"},
-		{"  └ ", sibling, "invited, asked, approved by the city"},
+		{"  └ ", siblingCounty, "invited, asked, approved by the city"},
 	} {
-		s.out.row(site.branch+siteLabel(site.code), site.what, formatDuration(spans[site.code]))
-		sites[site.code] = ms(spans[site.code])
+		s.out.row(site.branch+siteLabel(site.code), site.what, formatDuration(durations[site.code]))
+		sites[site.code] = ms(durations[site.code])
 	}
 	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": sites})
 	return nil
@@ -97,7 +97,7 @@ func (s *scenario) startTails(demoCtx, ctx context.Context) error {
 		// Begin with the last node, because the first is likely to be the leader, and the province's leader will be
 		// killed.
 		slices.Reverse(nodes)
-		s.wg.Go(func() { s.watch.tail(demoCtx, tier, nodes, func() { ready <- struct{}{} }) })
+		s.wg.Go(func() { s.watcher.tail(demoCtx, tier, nodes, func() { ready <- struct{}{} }) })
 	}
 	for range numTiers {
 		select {
@@ -147,8 +147,8 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		return ledgerComparison{}, err
 	}
 	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
-		if err := s.watch.wait(ctx, tier, len(own)); err != nil {
-			n, _ := s.watch.count(tier)
+		if err := s.watcher.wait(ctx, tier, len(own)); err != nil {
+			n, _ := s.watcher.count(tier)
 			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own),
 				[]string{county, city, province}[tier], n, err)
 		}
@@ -169,7 +169,7 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		diff.lost += max(0, raised-diff.county)
 		diff.duplicated += max(0, diff.county-raised)
 	}
-	for _, tracked := range s.watch.since(0) {
+	for _, tracked := range s.watcher.since(0) {
 		for _, n := range tracked.seenCount {
 			if n > 1 {
 				diff.duplicated++

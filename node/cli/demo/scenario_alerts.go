@@ -41,15 +41,15 @@ func (s *scenario) alerts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.perPass = n
+	s.alertsPerPass = n
 	var toCity, toProvince []time.Duration
-	for _, tracked := range s.watch.since(0) {
+	for _, tracked := range s.watcher.since(0) {
 		if !tracked.alert.Detected.IsZero() {
 			toCity, toProvince = append(toCity, tracked.latency(tierCity)),
 				append(toProvince, tracked.latency(tierProvince))
 		}
 	}
-	s.summary.UpP50, s.summary.UpP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
+	s.summary.UpstreamP50, s.summary.UpstreamP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
 	s.out.row(fmt.Sprintf("%d alerts", n), "from detection to the city's ledger, half of them within",
 		formatDuration(quantile(toCity, 0.5)))
 	s.out.row("", "from detection to the province's ledger, half of them within",
@@ -57,7 +57,7 @@ func (s *scenario) alerts(ctx context.Context) error {
 	s.out.row("", "and ninety-nine of a hundred within", formatDuration(quantile(toProvince, 0.99)))
 	s.out.endStep(map[string]any{
 		"alerts": n, "city_ms_p50": ms(quantile(toCity, 0.5)), "city_ms_p99": ms(quantile(toCity, 0.99)),
-		"up_ms_p50": s.summary.UpP50, "up_ms_p99": s.summary.UpP99,
+		"up_ms_p50": s.summary.UpstreamP50, "up_ms_p99": s.summary.UpstreamP99,
 	})
 	return nil
 }
@@ -66,8 +66,8 @@ func (s *scenario) alerts(ctx context.Context) error {
 func (s *scenario) printAlerts(ctx context.Context) {
 	printed := map[string]bool{}
 	for len(printed) < maxAlertsShown {
-		_, changed := s.watch.count(tierProvince)
-		for _, tracked := range s.watch.since(0) {
+		_, changed := s.watcher.count(tierProvince)
+		for _, tracked := range s.watcher.since(0) {
 			if tracked.seenCount[tierProvince] == 0 || tracked.seenCount[tierCity] == 0 || printed[tracked.alert.Msg] ||
 				len(printed) >= maxAlertsShown {
 				continue
@@ -88,7 +88,7 @@ func (s *scenario) printAlerts(ctx context.Context) {
 // cutLink cuts the link between county and city, and checks that the county continues to work.
 func (s *scenario) cutLink(ctx context.Context) error {
 	s.out.beginStep("cut", "断", "The line between county and city is cut; the county goes on alone", "断链：县区自治，检测与封禁不停")
-	before, _ := s.watch.count(tierCity)
+	before, _ := s.watcher.count(tierCity)
 	s.lab.Relays[county].Cut()
 	began := time.Now()
 	n, err := s.replay(ctx, 1, 0)
@@ -99,7 +99,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if seen, _ := s.watch.count(tierCity); seen != before {
+	if seen, _ := s.watcher.count(tierCity); seen != before {
 		return fmt.Errorf("%d records arrived while the link was cut", seen-before)
 	}
 	s.summary.OfflineDetected = len(own) - before
@@ -171,13 +171,13 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 func (s *scenario) restoreLink(ctx context.Context) error {
 	s.out.beginStep("heal", "续", "The line is back; everything arrives, once", "复链：补传不重不漏")
 	began := time.Now()
-	have, _ := s.watch.count(tierProvince)
+	have, _ := s.watcher.count(tierProvince)
 	s.lab.Relays[county].Heal()
-	if err := s.watch.wait(ctx, tierProvince, have+1); err != nil {
+	if err := s.watcher.wait(ctx, tierProvince, have+1); err != nil {
 		return fmt.Errorf("wait for the first record after the cut: %w", err)
 	}
 	first := time.Since(began)
-	if err := s.watch.wait(ctx, tierProvince, have+s.summary.OfflineDetected); err != nil {
+	if err := s.watcher.wait(ctx, tierProvince, have+s.summary.OfflineDetected); err != nil {
 		return fmt.Errorf("wait for the records created while the link was cut: %w", err)
 	}
 	all := time.Since(began)

@@ -10,13 +10,13 @@ import (
 // killLeader kills the province's leader in the middle of a burst of alerts.
 func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
-	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.perPass)+1)
-	before, _ := s.watch.count(tierProvince)
+	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)
+	before, _ := s.watcher.count(tierProvince)
 	began := time.Now()
 	burst := make(chan error, 1)
 	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
 	// Let a quarter of the burst arrive before killing the leader.
-	err := s.watch.wait(ctx, tierProvince, before+max(1, passes*s.perPass/4))
+	err := s.watcher.wait(ctx, tierProvince, before+max(1, passes*s.alertsPerPass/4))
 	if err != nil {
 		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)
 	}
@@ -24,7 +24,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, <-burst)
 	}
-	countAtKill, _ := s.watch.count(tierProvince)
+	countAtKill, _ := s.watcher.count(tierProvince)
 	if err := leader.Kill(); err != nil {
 		return errors.Join(err, <-burst)
 	}
@@ -37,7 +37,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.row(leader.ID(),
 		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
 	s.out.row(next.ID(), "leads after", formatDuration(elected))
-	if err := s.watch.wait(ctx, tierProvince, countAtKill+1); err != nil {
+	if err := s.watcher.wait(ctx, tierProvince, countAtKill+1); err != nil {
 		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
 	}
 	if err := <-burst; err != nil {
@@ -125,7 +125,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 				return false, err
 			}
 			siteStreams = nil
-			s.balanced = 0
+			s.reconciledAlerts = 0
 			for _, stream := range b.Streams {
 				if stream.Produced != stream.Delivered+stream.Pending {
 					return false, fmt.Errorf(
@@ -146,7 +146,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 						"pending":   stream.Pending,
 					})
 					if stream.Class == "alert" || stream.Class == "alarm" { // the other classes are not alerts
-						s.balanced += stream.Produced
+						s.reconciledAlerts += stream.Produced
 					}
 				}
 			}
@@ -156,7 +156,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
 		}
 		streams = append(streams, siteStreams...)
-		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced),
+		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.reconciledAlerts, s.reconciledAlerts),
 			"balanced")
 	}
 	s.printLedgersEqual(diff)

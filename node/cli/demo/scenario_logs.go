@@ -27,7 +27,7 @@ func (s *scenario) logs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.out.row(rules.label(), rules.formatDelays(), formatDuration(rules.last))
+	s.out.row(rules.label(), rules.formatDelays(), formatDuration(rules.maxDelay))
 	web, err := startWebServer(s.lab.accessLog())
 	if err != nil {
 		return err
@@ -59,8 +59,8 @@ func (s *scenario) logs(ctx context.Context) error {
 // awaitLogAlert waits until the province has the alert, and returns the time from the attack to its arrival.
 func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Duration, error) {
 	for {
-		_, changed := s.watch.count(tierProvince)
-		for _, tracked := range s.watch.since(0) {
+		_, changed := s.watcher.count(tierProvince)
+		for _, tracked := range s.watcher.since(0) {
 			if strings.Contains(tracked.alert.Msg, attackTitle) && tracked.seenCount[tierProvince] > 0 {
 				return tracked.seen[tierProvince].Sub(began), nil
 			}

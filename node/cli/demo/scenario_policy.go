@@ -40,10 +40,10 @@ func (s *scenario) policy(ctx context.Context) error {
 	}
 	fields := map[string]any{"signatures": status.Detection.Signatures, "indicators": status.Detection.Indicators}
 	for _, issued := range []*issuedPolicy{rules, indicators} {
-		s.out.row(issued.label(), issued.formatDelays(), formatDuration(issued.last))
+		s.out.row(issued.label(), issued.formatDelays(), formatDuration(issued.maxDelay))
 		fields[issued.kind+"_ms"] = issued.delaysMS()
 	}
-	s.summary.PolicyMS = ms(rules.last)
+	s.summary.PolicyMS = ms(rules.maxDelay)
 	s.out.note("%d signatures and %d indicators judge the traffic now. A rule set that could not be honoured whole would be refused by name and reason.",
 		status.Detection.Signatures, status.Detection.Indicators)
 	s.out.endStep(fields)
@@ -52,10 +52,10 @@ func (s *scenario) policy(ctx context.Context) error {
 
 // issuedPolicy records how and when each node processed one policy.
 type issuedPolicy struct {
-	kind   string
-	states []api.PolicyState
-	began  time.Time
-	last   time.Duration // time until the last node had processed it
+	kind     string
+	states   []api.PolicyState
+	began    time.Time
+	maxDelay time.Duration // time until the last node had processed it
 }
 
 func (p *issuedPolicy) label() string {
@@ -71,32 +71,32 @@ func (p *issuedPolicy) label() string {
 }
 
 // delayBySite returns, for each site, the time from issuing the policy until the site's last node had processed it.
-func (p *issuedPolicy) delayBySite() (codes []string, after map[string]time.Duration) {
-	after = map[string]time.Duration{}
+func (p *issuedPolicy) delayBySite() (codes []string, delays map[string]time.Duration) {
+	delays = map[string]time.Duration{}
 	for _, n := range p.states {
 		if !slices.Contains(codes, n.Site) {
 			codes = append(codes, n.Site)
 		}
-		after[n.Site] = max(after[n.Site], n.At.Sub(p.began))
+		delays[n.Site] = max(delays[n.Site], n.At.Sub(p.began))
 	}
 	slices.Sort(codes)
-	return codes, after
+	return codes, delays
 }
 
 func (p *issuedPolicy) formatDelays() string {
-	codes, after := p.delayBySite()
+	codes, delays := p.delayBySite()
 	parts := make([]string, len(codes))
 	for i, c := range codes {
-		parts[i] = siteName(c) + " " + formatDuration(after[c])
+		parts[i] = siteName(c) + " " + formatDuration(delays[c])
 	}
 	return strings.Join(parts, " · ")
 }
 
 func (p *issuedPolicy) delaysMS() map[string]float64 {
-	codes, after := p.delayBySite()
+	codes, delays := p.delayBySite()
 	out := map[string]float64{}
 	for _, c := range codes {
-		out[c] = ms(after[c])
+		out[c] = ms(delays[c])
 	}
 	return out
 }
@@ -138,7 +138,7 @@ func (s *scenario) issue(
 		return nil, fmt.Errorf("the %s reached %d of %d nodes: %w", issued.label(), len(issued.states), expected, err)
 	}
 	for _, n := range issued.states {
-		issued.last = max(issued.last, n.At.Sub(issued.began))
+		issued.maxDelay = max(issued.maxDelay, n.At.Sub(issued.began))
 	}
 	return issued, nil
 }
@@ -147,7 +147,7 @@ func (s *scenario) issue(
 // refuse it with a reason.
 func (s *scenario) block(ctx context.Context) error {
 	s.out.beginStep("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
-	issued, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, sibling}, "")
+	issued, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, siblingCounty}, "")
 	if err != nil {
 		return err
 	}

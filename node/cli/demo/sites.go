@@ -8,10 +8,10 @@ import (
 
 // The GB/T 2260 codes of the scenario's sites.
 const (
-	province = "440000"
-	city     = "440100"
-	county   = "440106"
-	sibling  = "440111"
+	province      = "440000"
+	city          = "440100"
+	county        = "440106"
+	siblingCounty = "440111"
 )
 
 // guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds

@@ -68,13 +68,13 @@ const persons = `name,unit,title,phone,filed,deputy,account
 // setUpStaff gives the scenario's sites a directory, a duty roster, a scan report and a notification channel that
 // writes files, all through the API.
 func (s *scenario) setUpStaff(ctx context.Context) error {
-	for _, code := range []string{province, city, county, sibling} {
+	for _, code := range []string{province, city, county, siblingCounty} {
 		c := s.lab.Site(code)[0].Client()
-		err := enterDirectory(ctx, c, code, !s.opts.Bare)
+		err := importDirectory(ctx, c, code, !s.opts.Bare)
 		if err == nil {
-			err = enterRoster(ctx, c)
+			err = setUpRoster(ctx, c)
 		}
-		if err == nil && (code == county || code == sibling) {
+		if err == nil && (code == county || code == siblingCounty) {
 			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c,
 				vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
 		}
@@ -95,9 +95,9 @@ func addGroups(ctx context.Context, c *api.Client) error {
 		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
-// enterDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's persons
+// importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's persons
 // are linked to the accounts of roleAccounts.
-func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
+func importDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
 	directory, err := dispatchmod.Directory(ctx, c, "")
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
@@ -131,7 +131,7 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 	if code == province && everyRole {
 		tables[1][1] = withAccounts(tables[1][1])
 	}
-	if code == county || code == sibling {
+	if code == county || code == siblingCounty {
 		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
 	}
 	for _, t := range tables {
@@ -146,9 +146,9 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 	return nil
 }
 
-// enterRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
+// setUpRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
 // the current shift.
-func enterRoster(ctx context.Context, c *api.Client) error {
+func setUpRoster(ctx context.Context, c *api.Client) error {
 	// Each of turns is the comma-separated rotation of persons for one post, in the order of duty.Posts.
 	shift := func(name, start string, turns ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}

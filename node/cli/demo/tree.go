@@ -29,25 +29,25 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 		{province, []string{"n1", "n2", "n3"}},
 		{city, []string{"n1", "n2", "n3"}},
 		{county, []string{"n1"}},
-		{sibling, []string{"n1"}},
+		{siblingCounty, []string{"n1"}},
 	} {
 		if l.small {
 			site.names = site.names[:1]
 		}
-		if _, err := l.Reserve(site.code, site.names...); err != nil {
+		if _, err := l.ReserveNodes(site.code, site.names...); err != nil {
 			return nil, err
 		}
 	}
-	if err := errors.Join(l.startRelay(city), l.startRelay(county), l.startRelay(sibling)); err != nil {
+	if err := errors.Join(l.startRelay(city), l.startRelay(county), l.startRelay(siblingCounty)); err != nil {
 		return nil, err
 	}
 	began := time.Now()
 	var mu sync.Mutex
-	spans := map[string]time.Duration{}
+	durations := map[string]time.Duration{}
 	done := func(site string, err error) error {
 		mu.Lock()
 		defer mu.Unlock()
-		spans[site] = time.Since(began)
+		durations[site] = time.Since(began)
 		return err
 	}
 	if err := l.startFirstNode(ctx, l.Site(province)[0], nil); err != nil {
@@ -65,7 +65,9 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0],
 					enforcementSettings(l.Site(county)[0])...))
 		})
-		g.Go(func() error { return done(sibling, l.startFirstNode(groupCtx, l.Site(sibling)[0], l.Site(city)[0])) })
+		g.Go(func() error {
+			return done(siblingCounty, l.startFirstNode(groupCtx, l.Site(siblingCounty)[0], l.Site(city)[0]))
+		})
 		return nil
 	})
 	if err := g.Wait(); err != nil {
@@ -76,12 +78,12 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 			return nil, err
 		}
 	}
-	for _, pair := range [][2]string{{province, city}, {city, county}, {city, sibling}} {
+	for _, pair := range [][2]string{{province, city}, {city, county}, {city, siblingCounty}} {
 		if err := l.AwaitLink(ctx, pair[0], pair[1], "online"); err != nil {
 			return nil, err
 		}
 	}
-	return spans, nil
+	return durations, nil
 }
 
 // enforcementSettings returns the settings that let a county enforce block lists in its own network namespace. That
@@ -139,7 +141,7 @@ func (l *Lab) enrol(ctx context.Context, n, parent *Node, settings ...string) er
 
 // addSite enrols one more city or county, of one node.
 func (l *Lab) addSite(ctx context.Context, code string) error {
-	nodes, err := l.Reserve(code, "n1")
+	nodes, err := l.ReserveNodes(code, "n1")
 	if err != nil {
 		return err
 	}

@@ -151,14 +151,14 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 			epoch         uint32
 			seq           uint64
 		}
-		places := map[place]bool{}
+		seenPositions := map[place]bool{}
 		for _, r := range ledger {
 			p := place{r.Origin, r.Class, r.Epoch, r.Seq}
-			if ids[r.ID] || places[p] {
+			if ids[r.ID] || seenPositions[p] {
 				diff.duplicated++
 			}
 			ids[r.ID] = true
-			places[p] = true
+			seenPositions[p] = true
 			if i > 0 && !inCounty[r.ID] {
 				diff.unexpected++
 			}
