@@ -44,7 +44,9 @@ func openCaseWithEntries(
 	return v, nil
 }
 
-// phoneReport returns a case entry for a report by telephone from caller, at office, to the person who answered.
+// phoneReport returns a case entry for a report by telephone from caller, at office, to answeredBy. In an entry, What
+// is the event of the emergency plan, By is the role in which it was done, and Stated is the person on whose behalf it
+// is recorded. The plan names its events and fields in Chinese.
 func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:   "报告",
@@ -72,6 +74,8 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 			},
 		},
 		phoneReport("事发单位", "谭敏", "陈志远", ago(62)),
+		// The incident is verified, three offices report it by telephone, the report form is approved, two offices
+		// report in writing, and the incident is resolved and closed.
 		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
 		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)),
 		phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
@@ -130,6 +134,8 @@ func createTickets(ctx context.Context, c *api.Client) error {
 			Fields:   formFields{"影响程度": impact},
 		}
 	}
+	// The entries below mean "retest requested" (申请复测), "retest" (复测), with the result passed (通过) or failed (没有通过),
+	// and "closed" (结案).
 	retestRequest := cases.Entry{What: "申请复测"}
 	_, closedErr := openCaseWithEntries(ctx, c,
 		ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),

@@ -37,6 +37,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// A whole province (--shape) gets no simulated day and no commands. It only keeps running.
 	if s.opts.Shape != (Shape{}) {
 		s.out.printf("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s",
 			s.lab.Nodes[0].Data, adminURL)
@@ -144,6 +145,7 @@ func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error
 	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {
 		return fmt.Errorf("prepare the demo's traffic: %w", err)
 	}
+	// OwnTime dates the alerts by the capture's timestamps instead of the time of the replay.
 	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil || n.Site != county {
 		return err
 	}
@@ -214,6 +216,7 @@ func (s *scenario) runCommand(ctx context.Context, command string) error {
 			relay.Heal()
 			return s.lab.awaitLinkOnBothSides(ctx, site, "online")
 		case "attack":
+			// Rebase shifts the packet times so that the capture starts now.
 			_, err := s.lab.Site(site)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Rebase: true})
 			return err
 		}
@@ -243,6 +246,7 @@ func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error
 	}
 	return poll(ctx, func() (bool, error) {
 		for _, n := range l.Site(site) {
+			// A node is online if it has no disconnection time. Keep polling while any node differs from want.
 			if st, err := n.Client().Status(ctx); err != nil ||
 				st.Parent.DisconnectedSince.IsZero() != (want == "online") {
 				return false, err

@@ -94,7 +94,7 @@ func (l *Lab) Failure() error { return l.failure }
 
 func (l *Lab) fail(err error) { l.failOnce.Do(func() { l.failure = err; close(l.failed) }) }
 
-// ReserveNodes adds nodes with free ports.
+// ReserveNodes adds nodes with free ports to the lab. It does not initialize or start them.
 func (l *Lab) ReserveNodes(site string, names ...string) ([]*Node, error) {
 	var out []*Node
 	for _, name := range names {

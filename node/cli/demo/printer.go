@@ -164,7 +164,8 @@ func formatDuration(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// printSummary prints the last line: b in text mode, or summary in JSON mode.
+// printSummary prints the last line: balance in text mode, or summary in JSON mode. balance counts the alerts that the
+// counties detected and those that arrived at the sites above.
 func (p *printer) printSummary(balance Balance, summary any) {
 	if p.json {
 		p.writeJSON(summary)

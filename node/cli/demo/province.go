@@ -78,6 +78,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	p.out.beginStep("start",
 		"起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties),
 		"建站：邀请、登记、审批、入网")
+	// Start one tier after another: the province, the cities and the counties.
 	for i, codes := range [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]} {
 		before := len(l.Nodes)
 		for _, code := range codes {
@@ -152,6 +153,7 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	fields := map[string]any{}
 	for i, name := range []string{"province", "county"} {
 		now := measureUsage(nodes[i])
+		// This is a percentage of one core, with two decimals.
 		cpuPercent := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
 		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20),
 			fmt.Sprintf("%.1f %%", cpuPercent))
@@ -213,6 +215,7 @@ func (p *provinceScenario) attack(ctx context.Context) error {
 	return nil
 }
 
+// detect replays the capture at n, which makes it raise alerts.
 func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
 	return p.reconciler.replay(ctx, n, p.pcap)
 }

@@ -117,6 +117,7 @@ func Run(ctx context.Context, o Options) (err error) {
 			return &StepError{step.name, err}
 		}
 	}
+	// Continue interactively only without Once, and then only with Small or on a terminal.
 	if o.Once || !o.Small && !terminal.IsTerminal(o.Stdout) {
 		return nil
 	}

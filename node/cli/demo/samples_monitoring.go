@@ -47,6 +47,7 @@ func servePortals(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// websites starts servePortals and registers its three websites for monitoring. s.top is a node of the province.
 func (s *sampleLoader) websites(ctx context.Context) error {
 	addr, err := s.listen(http.HandlerFunc(servePortals))
 	if err != nil {
@@ -79,6 +80,7 @@ func (s *sampleLoader) scan(ctx context.Context) error {
 	return errorOnly(assetsmod.SaveScan(ctx, c, assets.Scan{Targets: []string{host}, Ports: asset.Ports(port)}))
 }
 
+// honeypots starts a web and a Redis honeypot on loopback, and sends each one a simulated attack.
 func (s *sampleLoader) honeypots(ctx context.Context) error {
 	const login = "username=admin&password=admin123"
 	for _, h := range []struct{ name, service, payload string }{

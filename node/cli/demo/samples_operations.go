@@ -33,6 +33,7 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
+// provinceDay returns the generator of the province's simulated traffic, with 6 events in its peak hour.
 func provinceDay() *day.Site { return day.New(province, "省", 6) }
 
 // province gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
@@ -109,6 +110,8 @@ update.office-patch.example,rat,远控木马回连域名,随钓鱼邮件附件�
 http://subsidy.example/login,stealer,补贴申领钓鱼页面,仿冒政务服务网登录页
 `
 
+// intelligence imports indicators at the province. The county then shares an indicator of its own, and the lessons from
+// its closed incident.
 func (s *sampleLoader) intelligence(ctx context.Context) error {
 	countyClient := s.county.Client()
 	finding := threatintel.Decision{
@@ -147,6 +150,7 @@ func (s *sampleLoader) rules(ctx context.Context) error {
 	)
 }
 
+// risks adds two entries to the province's risk register.
 func (s *sampleLoader) risks(ctx context.Context) error {
 	c := s.top.Client()
 	return errors.Join(
@@ -189,7 +193,8 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 	)
 }
 
-// registers adds entries to the registers, and plans a key period that has not begun.
+// registers adds entries to the records of intelligence, meetings and training. It also plans a key period (a time of
+// heightened protection) that has not begun.
 func (s *sampleLoader) registers(ctx context.Context) error {
 	c := s.top.Client()
 	today := time.Now().In(stats.Beijing())

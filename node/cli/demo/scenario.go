@@ -37,6 +37,7 @@ type step struct {
 	run  func(context.Context) error
 }
 
+// steps returns the steps that the options select. demoCtx lasts for the whole demo, unlike the context of a step.
 func (s *scenario) steps(demoCtx context.Context) []step {
 	if s.opts.Shape != (Shape{}) {
 		return s.provinceSteps()
@@ -165,10 +166,12 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 	s.mu.Lock()
 	raised := int(s.raised)
 	s.mu.Unlock()
+	// The county's own ledger must hold exactly the alerts that the replays raised.
 	if raised != diff.county {
 		diff.lost += max(0, raised-diff.county)
 		diff.duplicated += max(0, diff.county-raised)
 	}
+	// An alert that a tail delivered more than once at one tier is a duplicate too.
 	for _, tracked := range s.watcher.since(0) {
 		for _, n := range tracked.seenCount {
 			if n > 1 {

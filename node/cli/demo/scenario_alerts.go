@@ -68,6 +68,8 @@ func (s *scenario) printAlerts(ctx context.Context) {
 	for len(printed) < maxAlertsShown {
 		_, changed := s.watcher.count(tierProvince)
 		for _, tracked := range s.watcher.since(0) {
+			// Print an alert only after it has reached both the city and the province, once per message, and up to the
+			// limit.
 			if tracked.seenCount[tierProvince] == 0 || tracked.seenCount[tierCity] == 0 || printed[tracked.alert.Msg] ||
 				len(printed) >= maxAlertsShown {
 				continue
@@ -91,6 +93,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	before, _ := s.watcher.count(tierCity)
 	s.lab.Relays[county].Cut()
 	began := time.Now()
+	// Replay the capture once, at full speed.
 	n, err := s.replay(ctx, 1, 0)
 	if err != nil {
 		return err

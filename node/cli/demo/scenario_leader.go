@@ -120,6 +120,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 	for _, site := range []string{county, city} {
 		var siteStreams []map[string]any
 		err := poll(ctx, func() (bool, error) {
+			// Balance returns the counts of each stream, which is the sequence of records of one class from one site.
 			b, err := s.lab.RunningNode(site).Client().Balance(ctx)
 			if err != nil {
 				return false, err

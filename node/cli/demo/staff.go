@@ -95,8 +95,8 @@ func addGroups(ctx context.Context, c *api.Client) error {
 		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
-// importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's persons
-// are linked to the accounts of roleAccounts.
+// importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's
+// persons are linked to the accounts of roleAccounts.
 func importDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
 	directory, err := dispatchmod.Directory(ctx, c, "")
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
@@ -124,6 +124,7 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 			return err
 		}
 	}
+	// Each pair is a table's name and its CSV text.
 	tables := [][2]string{
 		{"units", fmt.Sprintf(units, strings.Join(roles, ";"))},
 		{"persons", fmt.Sprintf(persons, officer, responder)},

@@ -116,6 +116,7 @@ func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...s
 		}
 		return n.Start(ctx)
 	}
+	// Reach the parent through the relay. Fronts returns the relay's own addresses.
 	settings = append(settings, "parent.via="+strings.Join(l.Relays[n.Site].Fronts(), ","))
 	settings = append(settings, "evidence.dir="+filepath.Join(n.Data, "evidence"), "evidence.ring=8MiB")
 	if err := l.enrol(ctx, n, parent, settings...); err != nil {
