@@ -67,6 +67,7 @@ func episodes() []episode {
 	}
 }
 
+// breach returns the episode in which a compromised host opens a reverse shell.
 func breach() episode {
 	return episode{
 		severe:      true,
