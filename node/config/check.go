@@ -96,6 +96,7 @@ func checkFilter(s string) string {
 // checkZoneMember accepts a network, vlan:N or vni:N.
 func checkZoneMember(s string) string {
 	var z zone.Zone
+	// Member parses s and adds it to the zone, or returns the reason why it cannot.
 	if reason := z.AddMember(s); reason != "" {
 		return "is no member of a zone: " + reason
 	}
@@ -128,6 +129,7 @@ func checkOptionalListen(s string) string {
 		return ""
 	}
 	host, port, err := net.SplitHostPort(s)
+	// Port 0 is allowed. The host must be empty, an IP address or localhost.
 	if err != nil || !isValidPort(port, true) || host != "" && net.ParseIP(host) == nil && host != "localhost" {
 		return "is not an address to listen at; write IP:port, such as 127.0.0.1:9440"
 	}

@@ -33,8 +33,9 @@ type Config struct {
 	Vars map[string]string
 	// capture.checksum_validation: leave packets with wrong checksums out of streams
 	ChecksumValidation bool
-	Mirror             Mirror
-	FoldWindow         time.Duration // capture.fold_window: repeats of an alert within this time are aggregated
+	// Mirror holds the options that tolerate the defects of traffic captured from a mirror port.
+	Mirror     Mirror
+	FoldWindow time.Duration // capture.fold_window: repeats of an alert within this time are aggregated
 
 	Zones     []zone.Zone // zones: the parts of the network, to distinguish north-south from east-west traffic
 	Places    string      // places_file: locations of public addresses, as CSV; "" = unknown
@@ -54,7 +55,7 @@ type Config struct {
 	Backup      Backup   // the node's scheduled backups, and those stored for children
 	UpgradeKeys []string // upgrade.keys: fingerprints of the keys whose bundles this node runs
 
-	Packs        string   // packs: directory of more mapping packs; "" = none
+	Packs        string   // packs: directory of more mapping packs, which define how log formats are parsed; "" = none
 	Inputs       []Input  // inputs: where logs come from
 	Share        []Share  // share: external systems that receive alerts and events
 	History      History  // retention and disk quota of records

@@ -30,7 +30,7 @@ type Input struct {
 	Name string     // defaults to Type
 	Type string     // name of the transport
 	Unit string     // organization its senders belong to; "" = not known
-	Pack string     // mapping pack for its lines; "" = detected per line
+	Pack string     // mapping pack (log format definition) for its lines; "" = detected per line
 	Zone string     // time zone for timestamps without one; "" = +08:00
 	Run  logs.Input // the transport's implementation and its settings
 
@@ -108,11 +108,13 @@ func inputKeys() []key[Input] {
 // keys returns all keys that are valid for this input.
 func (in *Input) keys() []key[Input] {
 	keys := inputKeys()
+	// Run is the transport's implementation. It is nil until the input's type is known.
 	switch in.Run.(type) {
 	case nil:
 		return keys
 	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll:
-		// not Kafka, whose consumer groups already share topics among nodes
+		// Inputs that pull from a remote source support failover. Kafka needs none, because its consumer groups already
+		// share topics among nodes.
 		keys = append(keys, failoverKey())
 	}
 	return append(keys, settingKeys(in.Run.Settings())...)
@@ -172,6 +174,8 @@ func (r *reader) readInputs(n ast.Node) {
 	}
 }
 
+// readInput reads one entry of the list of inputs, and adds its problems to r. ok is false if the entry has an invalid
+// key or no type.
 func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 	values, ok := r.mapping(item, path)
 	if !ok {

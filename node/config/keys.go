@@ -20,8 +20,8 @@ type key[T any] struct {
 	file  bool                     // the value names a file: relative names are relative to the configuration file
 }
 
-// namedKeys returns the table of all keys, in the order in which help lists them.
-// namedKeys returns the table of settings, except for the lists of entries and the keys that limitKeys generates.
+// namedKeys returns the table of settings, in the order in which help lists them. It omits the lists of entries, such
+// as inputs, and the keys that limitKeys generates.
 func namedKeys() []key[Config] {
 	return slices.Concat(nodeKeys(), detectionKeys(), analysisKeys(), storageKeys(), consoleKeys(), operationKeys())
 }
@@ -73,6 +73,7 @@ func nodeKeys() []key[Config] {
 			check: checkSiteAddress,
 		},
 		{
+			// A probe only monitors traffic. Its users and cases are at the parent site.
 			path: "probe",
 			doc:  "this node only watches; people work at the parent site",
 			ptr:  func(c *Config) any { return &c.Probe },
@@ -410,6 +411,7 @@ func storageKeys() []key[Config] {
 			ptr:  func(c *Config) any { return &c.Store.Adopt },
 		},
 		{
+			// This lists the kinds of personal data that are encrypted in the event store.
 			path:  "store.seal",
 			doc:   "what is encrypted there: " + strings.Join(privacy.Kinds(), ", "),
 			ptr:   func(c *Config) any { return &c.Store.Seal },

@@ -44,6 +44,7 @@ func Peek(path string, o Overrides) *Config {
 	return Default()
 }
 
+// load is like Load, but also returns the partly valid Config when the error is a Problems.
 func load(path string, o Overrides) (*Config, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -144,6 +145,7 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 	return r.config, addEncodingHints(name, text, r.problems)
 }
 
+// add records a problem with the given key, at the position of n if n is not nil.
 func (r *reader) add(n ast.Node, key, text, hint string) {
 	p := Problem{File: r.name, Key: key, Text: text, Hint: hint}
 	if n != nil {

@@ -72,6 +72,7 @@ func shareKeys() []key[Share] {
 			check: checkField,
 		},
 		{
+			// Only the first letter of a masked field leaves the site.
 			path:  "mask",
 			doc:   "fields of which only the first letter does",
 			ptr:   func(s *Share) any { return &s.Mask },

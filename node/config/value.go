@@ -72,10 +72,12 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 		r.readVariables(n, path, k.check, p)
 	default:
 		text, ok := scalar(n)
+		// These two settings are strings, but also accept a YAML list.
 		if list, isList := n.(*ast.SequenceNode); !ok && isList &&
 			(k.path == "capture.home_net" || k.path == "capture.external_net") {
-			text, ok = ruleList(list) // [a,b] is a list to YAML and one value to rules
+			text, ok = ruleList(list) // YAML parses [a,b] as a list, but the rule language treats it as one value
 		}
+		// An autoBool is parsed from text, but YAML has already parsed true and false as booleans.
 		if _, auto := p.(autoBool); auto && n.Type() == ast.BoolType {
 			text = n.GetToken().Value
 			ok = true

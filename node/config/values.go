@@ -48,6 +48,7 @@ func ParseInput(v Values, dir string) (Input, error) {
 	if i < 0 {
 		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(transportNames(), ", "))
 	}
+	// Run is the transport's implementation, which holds its settings.
 	in.Run = transports()[i].newInput()
 	if err := setValues(in.keys(), &in, dir, v); err != nil {
 		return in, err
@@ -72,6 +73,7 @@ func (in Input) Values() Values {
 func (in Input) Files() map[string]string {
 	out := map[string]string{}
 	for _, s := range in.Run.Settings() {
+		// To points to the setting's value.
 		if name, ok := s.To.(*string); ok && s.File {
 			out[s.Name] = *name
 		}
