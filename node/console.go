@@ -22,14 +22,14 @@ func (n *Node) openConsole() error {
 		return nil
 	}
 	cfg := console.Config{
-		Listen:    c.Listen,
-		Rate:      c.Rate,
-		API:       n.Handler(log),
-		Users:     n.Users,
-		WithActor: n.WithUser,
-		Console:   console.Pages(),
-		Logger:    log,
-		Platform:  n.tree.Hooks.Platforms.Owner,
+		Listen:           c.Listen,
+		Rate:             c.Rate,
+		API:              n.Handler(log),
+		Users:            n.Users,
+		WithActor:        n.WithUser,
+		Console:          console.Pages(),
+		Logger:           log,
+		PlatformForToken: n.tree.Hooks.Platforms.Owner,
 	}
 	if !c.Plain {
 		cfg.TLS = n.CA.LazyTLS()

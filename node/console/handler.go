@@ -16,8 +16,8 @@ import (
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; font-src 'self'; connect-src 'self'; " +
 	"manifest-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-// quietHeader marks a page's background calls, which do not reset the session's idle timeout.
-const quietHeader = "Fengsui-Quiet"
+// backgroundCallHeader marks a page's background calls, which do not reset the session's idle timeout.
+const backgroundCallHeader = "Fengsui-Quiet"
 
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
@@ -60,8 +60,8 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 		limits, client := s.anonymous, clientKey(caller.From)
 		if caller.Session != nil {
 			limits, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
-		} else if s.cfg.Platform != nil {
-			if code := s.cfg.Platform(caller.Secret); code != "" {
+		} else if s.cfg.PlatformForToken != nil {
+			if code := s.cfg.PlatformForToken(caller.Secret); code != "" {
 				limits = s.platforms
 				client = "platform " + code
 			}
@@ -131,7 +131,7 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	} else if c, err := r.Cookie(api.Cookie); err == nil {
 		caller.Secret = c.Value
 	}
-	keepAlive := r.Header.Get(quietHeader) == "" && r.Header.Get("Accept") != "text/event-stream"
+	keepAlive := r.Header.Get(backgroundCallHeader) == "" && r.Header.Get("Accept") != "text/event-stream"
 	session, err := caller.SessionIn(s.cfg.Users, keepAlive)
 	if err != nil {
 		return caller

@@ -52,8 +52,8 @@ type Config struct {
 	Rate  int
 	API   http.Handler
 	Users *user.Service
-	// Platform returns the third-party platform that has secret as its token, or "" if there is none. It may be nil.
-	Platform func(secret string) string
+	// PlatformForToken returns the third-party platform that has secret as its token, or "" if there is none. It may be nil.
+	PlatformForToken func(secret string) string
 	// WithActor returns a context that attributes a call's actions to the session's user.
 	WithActor func(ctx context.Context, s *user.Session) context.Context
 	Console   fs.FS // the pages; nil: serve only the API
@@ -62,11 +62,11 @@ type Config struct {
 
 // Server serves the console's pages and the API.
 type Server struct {
-	cfg  Config
-	ln   net.Listener
-	http *http.Server
-	base context.Context
-	stop context.CancelCauseFunc
+	cfg     Config
+	ln      net.Listener
+	http    *http.Server
+	baseCtx context.Context
+	stop    context.CancelCauseFunc
 
 	// separate, so that unauthenticated clients cannot use up logged-in users' slots
 	connections, authenticated, anonymous *limiter
@@ -100,10 +100,10 @@ func Open(cfg Config) (*Server, error) {
 		// no total limit, because a site has few platforms
 		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt),
 	}
-	s.base, s.stop = context.WithCancelCause(context.Background())
+	s.baseCtx, s.stop = context.WithCancelCause(context.Background())
 	s.http = &http.Server{
 		Handler: s.handler(), ReadHeaderTimeout: sendTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: headerBytesMax,
-		BaseContext: func(net.Listener) context.Context { return s.base },
+		BaseContext: func(net.Listener) context.Context { return s.baseCtx },
 		ConnContext: withCertificate,
 		ErrorLog:    slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug),
 	}
@@ -132,7 +132,7 @@ func (s *Server) Run(ctx context.Context) error {
 	defer wg.Wait()
 	ln := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}
 	served := make(chan error, 1)
-	wg.Go(func() { ln.run(s.base) })
+	wg.Go(func() { ln.run(s.baseCtx) })
 	wg.Go(func() { served <- s.http.Serve(ln) })
 	select {
 	case err := <-served:
