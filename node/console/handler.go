@@ -57,6 +57,8 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		caller := s.identifyCaller(r)
+		// Choose the limiter and its key: the account for a user, the platform code for a third-party platform, and
+		// otherwise the address.
 		limits, client := s.anonymous, clientKey(caller.From)
 		if caller.Session != nil {
 			limits, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
@@ -120,6 +122,8 @@ func (r *statusRecorder) WriteHeader(status int) {
 // Unwrap lets http.ResponseController reach the connection.
 func (r *statusRecorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
+// identifyCaller finds the caller's session from a bearer token, a Basic password or a cookie. Without a valid session,
+// the caller is anonymous.
 func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	caller := &api.Caller{From: addrOf(r.RemoteAddr), Anonymous: true}
 	caller.Certificate, _ = r.Context().Value(certificateKey{}).(*tlcp.Certificate)

@@ -117,6 +117,7 @@ func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn
 	}
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
+	// TLCP is the Chinese national variant of TLS, which uses the SM algorithms. It is recognized by its first bytes.
 	if cfg.TLCP != nil && tlcp.Begins(prefix) {
 		c, err := tlcp.Server(ctx, raw, tlcp.ServerConfig{
 			Identity:    cfg.TLCP,

@@ -52,7 +52,8 @@ type Config struct {
 	Rate  int
 	API   http.Handler
 	Users *user.Service
-	// PlatformForToken returns the third-party platform that has secret as its token, or "" if there is none. It may be nil.
+	// PlatformForToken returns the third-party platform that has secret as its token, or "" if there is none. It may be
+	// nil.
 	PlatformForToken func(secret string) string
 	// WithActor returns a context that attributes a call's actions to the session's user.
 	WithActor func(ctx context.Context, s *user.Session) context.Context
