@@ -107,10 +107,10 @@ type uplink struct {
 	cfg  *Config
 	open func(context.Context) (net.Conn, error)
 
-	mu              sync.Mutex
-	conn            net.Conn
-	packed, scratch []byte
-	limiter         *rate.Limiter
+	mu                    sync.Mutex
+	conn                  net.Conn
+	encodedBatch, scratch []byte
+	limiter               *rate.Limiter
 }
 
 // Append implements collector.Journal. It tries again until ctx ends.
@@ -120,7 +120,7 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.packed, u.scratch = wire.AppendEvents(u.packed[:0], u.scratch, b)
+	u.encodedBatch, u.scratch = wire.AppendEvents(u.encodedBatch[:0], u.scratch, b)
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		err := u.send(ctx)
@@ -153,10 +153,10 @@ func (u *uplink) send(ctx context.Context) (err error) {
 	conn := u.conn
 	// A deadline in the past interrupts blocked I/O when ctx ends.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-	if err := pace(ctx, u.limiter, len(u.packed)); err != nil {
+	if err := pace(ctx, u.limiter, len(u.encodedBatch)); err != nil {
 		return err
 	}
-	if _, err = conn.Write(u.packed); err != nil {
+	if _, err = conn.Write(u.encodedBatch); err != nil {
 		return err
 	}
 	var answer [1]byte

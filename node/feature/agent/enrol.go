@@ -39,9 +39,9 @@ type Home struct {
 // state is the agent's persistent state, stored in stateFile.
 type state struct {
 	Home
-	Name    string   `json:"name"`
-	Nodes   []string `json:"nodes"`             // as given at enrolment
-	Sisters []string `json:"sisters,omitempty"` // the site's current list of its nodes
+	Name           string   `json:"name"`
+	Nodes          []string `json:"nodes"`             // as given at enrolment
+	AnnouncedNodes []string `json:"sisters,omitempty"` // the site's current list of its nodes
 	// Baseline is the YAML text of the site's own configuration checks.
 	Baseline  string            `json:"baseline,omitempty"`
 	Libraries map[string]string `json:"libraries,omitempty"` // installed version of each signature library, by name

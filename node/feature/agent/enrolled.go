@@ -33,7 +33,7 @@ import (
 // Options are the settings chosen by the host's owner. The site cannot change them.
 type Options struct {
 	Data           string
-	System         string          // root directory of the host's file system
+	RootDir        string          // root directory of the host's file system
 	Allow          []string        // permitted kinds of order, and protocol.Samples
 	Libraries      string          // directory in which signature libraries are installed
 	Patches        software.Origin // which package files may be installed
@@ -59,7 +59,7 @@ func (o *Options) Check() error {
 			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
 		}
 	}
-	for _, path := range append([]string{o.System}, o.Watch...) {
+	for _, path := range append([]string{o.RootDir}, o.Watch...) {
 		if _, err := filepath.Match(path, ""); err != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
 			return fmt.Errorf("%q is not an absolute path: use a form such as /var/www, without a trailing slash", path)
 		}
@@ -97,11 +97,11 @@ type enrolledAgent struct {
 	isolation  *isolationManager
 	outcome    *protocol.Outcome // not yet reported to the site
 
-	collector inventory.Collector
-	files     fileState
-	findings  protocol.Findings
-	digest    string
-	lastScan  time.Time
+	collector      inventory.Collector
+	files          fileState
+	findings       protocol.Findings
+	findingsDigest string
+	lastScan       time.Time
 }
 
 // RunEnrolled monitors the host and checks in at its site until ctx ends.
@@ -110,7 +110,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		Options:    opts,
 		taskErrors: map[string]string{},
 		limiter:    newLimiter(opts.Rate),
-		collector:  inventory.Collector{Root: opts.System, Proc: "/proc"},
+		collector:  inventory.Collector{Root: opts.RootDir, Proc: "/proc"},
 	}
 	agent.isolation = newIsolationManager(opts)
 	agent.state.Libraries = map[string]string{}
@@ -205,7 +205,7 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 func (e *enrolledAgent) call(
 	ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error,
 ) error {
-	nodes := slices.Concat(e.state.Nodes, e.state.Sisters)
+	nodes := slices.Concat(e.state.Nodes, e.state.AnnouncedNodes)
 	addr := nodes[e.nodeIndex%len(nodes)]
 	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // DNS is unreachable while the host is isolated
 		addr = reachable[e.nodeIndex%len(reachable)].String()
@@ -218,15 +218,15 @@ func (e *enrolledAgent) call(
 func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	var answer protocol.Answer
 	nonce := rand.Text()
-	err := e.call(ctx, protocol.Hello{}, func(conn net.Conn, w protocol.Welcome) error {
-		if err := protocol.Write(conn, e.buildReport(nonce, w)); err != nil {
+	err := e.call(ctx, protocol.Hello{}, func(conn net.Conn, welcome protocol.Welcome) error {
+		if err := protocol.Write(conn, e.buildReport(nonce, welcome)); err != nil {
 			return err
 		}
 		if err := protocol.Read(conn, protocol.FrameMax, &answer); err != nil {
 			return err
 		}
 		e.recordTaskResult("keep what the site says", e.applyAnswer(&answer))
-		if w.Events && answer.Taken && answer.Order == nil {
+		if welcome.Events && answer.Taken && answer.Order == nil {
 			e.recordTaskResult("hand over events", e.uploadEvents(ctx, conn))
 		}
 		return nil
@@ -267,16 +267,16 @@ func (e *enrolledAgent) condition() protocol.Condition {
 	return c
 }
 
-func (e *enrolledAgent) buildReport(nonce string, w protocol.Welcome) *protocol.Report {
+func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
 	r := &protocol.Report{
-		Nonce: nonce, Condition: e.condition(), Digest: e.digest, Baseline: protocol.Digest(e.state.Baseline),
+		Nonce: nonce, Condition: e.condition(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
 		Changes: e.files.Changes, Untold: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
 	}
 	// Send the findings only if the site's digest of them differs.
-	if e.digest != "" && e.digest != w.Findings {
+	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
 		r.Findings = &e.findings
 	}
-	if w.Renew {
+	if welcome.Renew {
 		next, err := ensureKey(e.path(nextKeyFile))
 		e.recordTaskResult("make a new key", err)
 		if err == nil {
@@ -301,9 +301,9 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 		e.state.Baseline = *a.Baseline
 		e.lastScan = time.Time{}
 	}
-	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.Sisters) {
+	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.AnnouncedNodes) {
 		e.state.Root = a.Root
-		e.state.Sisters = a.Nodes
+		e.state.AnnouncedNodes = a.Nodes
 		errs = append(errs, saveJSON(e.path(stateFile), e.state))
 	}
 	return errors.Join(errs...)

@@ -45,14 +45,14 @@ type isolation struct {
 
 // Release ends an isolation locally. It needs neither the network nor a running agent. The site learns of it at the
 // next check-in.
-func Release(data string, firewall Firewall) error {
-	return errors.Join(os.RemoveAll(filepath.Join(data, isolationFile)), firewall.Release())
+func Release(dataDir string, firewall Firewall) error {
+	return errors.Join(os.RemoveAll(filepath.Join(dataDir, isolationFile)), firewall.Release())
 }
 
 func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 	nodes := e.isolation.current().Nodes
 	if len(nodes) == 0 {
-		nodes = resolveNodes(ctx, slices.Concat(e.state.Nodes, e.state.Sisters))
+		nodes = resolveNodes(ctx, slices.Concat(e.state.Nodes, e.state.AnnouncedNodes))
 	}
 	if len(nodes) == 0 {
 		return errors.New("no node address is known, so the site could not release the host from isolation")
@@ -79,7 +79,7 @@ func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {
 // monotonic clock, so setting the host's clock neither shortens nor lengthens the isolation. It is safe for concurrent
 // use.
 type isolationManager struct {
-	data      string
+	dataDir   string
 	allowed   bool // the host's owner permits isolation
 	firewall  Firewall
 	log       *slog.Logger
@@ -95,7 +95,7 @@ type isolationManager struct {
 
 func newIsolationManager(opts Options) *isolationManager {
 	return &isolationManager{
-		data:      opts.Data,
+		dataDir:   opts.Data,
 		allowed:   slices.Contains(opts.Allow, protocol.DoIsolate),
 		firewall:  opts.Firewall,
 		log:       opts.Logger,
@@ -246,7 +246,7 @@ func (m *isolationManager) releaseLocked() error {
 	m.deadline = time.Time{}
 	m.lastIntact = time.Time{}
 	m.lastGap = ""
-	return Release(m.data, m.firewall)
+	return Release(m.dataDir, m.firewall)
 }
 
-func (m *isolationManager) path() string { return filepath.Join(m.data, isolationFile) }
+func (m *isolationManager) path() string { return filepath.Join(m.dataDir, isolationFile) }

@@ -85,7 +85,7 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 	if o.Do == protocol.DoLibrary {
 		return e.installLibrary(file, o)
 	}
-	manager := software.Find(e.System)
+	manager := software.Find(e.RootDir)
 	if err := manager.Verify(ctx, e.Patches, file, o.Name); err != nil {
 		return err
 	}

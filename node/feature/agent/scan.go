@@ -65,7 +65,7 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 		return errors.Join(err, e.scanFiles(ctx, e.files.Versions))
 	}
 	checks, err := baseline.Compile(e.state.Baseline)
-	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.System, inv.Programs)}
+	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.RootDir, inv.Programs)}
 	for _, name := range slices.Sorted(maps.Keys(e.state.Libraries)) {
 		if _, err := os.Stat(filepath.Join(e.Libraries, name)); err == nil {
 			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{
@@ -74,7 +74,7 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 			})
 		}
 	}
-	e.digest = protocol.Digest(e.findings)
+	e.findingsDigest = protocol.Digest(e.findings)
 	versions := map[string]string{}
 	for _, p := range inv.Packages {
 		versions[p.Name] += p.Version + " "
@@ -87,8 +87,8 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 // samples, if the owner allows it.
 func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
 	saved := &e.files
-	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.System, e.Watch))
-	index, changes, err := integrity.Scan(ctx, e.System, e.Watch, saved.Index)
+	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.RootDir, e.Watch))
+	index, changes, err := integrity.Scan(ctx, e.RootDir, e.Watch, saved.Index)
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 		for _, c := range changes {
 			paths = append(paths, c.Path)
 		}
-		owners, err = software.Find(e.System).Owners(ctx, paths)
+		owners, err = software.Find(e.RootDir).Owners(ctx, paths)
 	}
 	for _, c := range changes {
 		if name := owners[c.Path]; versions[name] != saved.Versions[name] {
@@ -132,7 +132,7 @@ func (e *enrolledAgent) nextSample() *protocol.Sample {
 	}
 	var content bytes.Buffer
 	path := e.files.Samples[0]
-	if integrity.CopyPublic(&content, e.System, path, protocol.SampleMax+1) != nil ||
+	if integrity.CopyPublic(&content, e.RootDir, path, protocol.SampleMax+1) != nil ||
 		content.Len() > protocol.SampleMax {
 		return nil // the change to the file is still reported
 	}

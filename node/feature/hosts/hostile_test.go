@@ -60,16 +60,16 @@ func TestNoSecretLeavesAHostAsASample(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		m := s.machine("web", protocol.Samples)
 		s.cut.Store(true)
-		agenttest.Write(t, m.System, 0o600, map[string]string{"etc/shadow": "secret"})
-		agenttest.Write(t, m.System, 0o755, map[string]string{
+		agenttest.Write(t, m.RootDir, 0o600, map[string]string{"etc/shadow": "secret"})
+		agenttest.Write(t, m.RootDir, 0o755, map[string]string{
 			"usr/sbin/private/backup.sh": "secret",
 			"usr/sbin/up/shadow":         "bait",
 			"usr/sbin/miner":             "#!/bin/sh",
 		})
-		s.ok(os.Chmod(m.System+"/usr/sbin/private", 0o700))
+		s.ok(os.Chmod(m.RootDir+"/usr/sbin/private", 0o700))
 		s.restart(m)
-		s.ok(os.RemoveAll(m.System + "/usr/sbin/up"))
-		s.ok(os.Symlink("../../etc", m.System+"/usr/sbin/up"))
+		s.ok(os.RemoveAll(m.RootDir + "/usr/sbin/up"))
+		s.ok(os.Symlink("../../etc", m.RootDir+"/usr/sbin/up"))
 		s.cut.Store(false)
 		pass(time.Minute)
 		if m.stop(); !slices.Equal(s.samples, []string{"/usr/sbin/miner"}) {

@@ -26,7 +26,7 @@ func TestAHostInstallsOnlyWhatItsOwnerHasPinned(t *testing.T) {
 			t.Helper()
 			s.ok(s.Push(t.Context(), u.ID, nil, 0))
 			pass(30 * time.Second)
-			if got, u := string(must(os.ReadFile(m.System+"/usr/sbin/portal"))),
+			if got, u := string(must(os.ReadFile(m.RootDir+"/usr/sbin/portal"))),
 				must(s.updates.Get(u.ID)); got != installed || !strings.Contains(u.Why, why) {
 				t.Fatalf("%s is installed; the update: %+v", got, u)
 			}

@@ -51,7 +51,7 @@ func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 		has := func(want ...string) {
 			t.Helper()
 			for i, m := range all {
-				if got := read(m.System, "usr/sbin/portal") + read(m.Libraries, "daily.cvd"); got != want[i] {
+				if got := read(m.RootDir, "usr/sbin/portal") + read(m.Libraries, "daily.cvd"); got != want[i] {
 					t.Fatalf("host %d has %q, want %q; %+v", i, got, want[i], must(s.Updates())[1])
 				}
 			}
@@ -89,7 +89,7 @@ func TestAPatchThatIsSomethingElseIsInstalledNowhere(t *testing.T) {
 		s.ok(s.Push(t.Context(), s.patch("backdoor").ID, nil, 0))
 		pass(10 * time.Second)
 		if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, "the file holds") ||
-			read(m.System, "usr/sbin/backdoor") != "" {
+			read(m.RootDir, "usr/sbin/backdoor") != "" {
 			t.Errorf("%+v", p)
 		}
 		s.alarmed("update-halted host:a")
@@ -205,10 +205,10 @@ func TestAChangedFileAlarmsAndATouchedOneDoesNot(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		m := s.machine("web", protocol.Samples)
 		before := s.is("web", Online).Score
-		agenttest.Write(t, m.System, 0o644, map[string]string{"usr/sbin/portal": "1.0", "tmp/unwatched": "x"})
+		agenttest.Write(t, m.RootDir, 0o644, map[string]string{"usr/sbin/portal": "1.0", "tmp/unwatched": "x"})
 		s.restart(m)
 		s.alarmed()
-		agenttest.Write(t, m.System, 0o755, map[string]string{
+		agenttest.Write(t, m.RootDir, 0o755, map[string]string{
 			"usr/sbin/portal": "trojan",
 			"usr/sbin/miner":  "#!/bin/sh",
 		})
@@ -321,9 +321,9 @@ func TestAMonthWithoutALine(t *testing.T) {
 		s.is("web", Silent)
 		s.alarmed("agent-silent host:web")
 		s.stop() // its rounds would only cost time
-		agenttest.Write(t, m.System, 0o755, map[string]string{"usr/sbin/miner": "came and went"})
+		agenttest.Write(t, m.RootDir, 0o755, map[string]string{"usr/sbin/miner": "came and went"})
 		pass(15 * day)
-		s.ok(os.Remove(filepath.Join(m.System, "usr/sbin/miner")))
+		s.ok(os.Remove(filepath.Join(m.RootDir, "usr/sbin/miner")))
 		s.restart(m)
 		pass(15 * day)
 		s.cut.Store(false)

@@ -175,7 +175,7 @@ type machine struct {
 func (s *site) machine(name string, allow ...string) *machine {
 	m := &machine{Options: agent.Options{
 		Data:           s.t.TempDir(),
-		System:         agenttest.System(s.t, "portal", "1.0"),
+		RootDir:        agenttest.System(s.t, "portal", "1.0"),
 		Libraries:      s.t.TempDir(),
 		Allow:          allow,
 		Watch:          []string{"/usr/sbin"},

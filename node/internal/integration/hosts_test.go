@@ -54,7 +54,7 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 	go func() {
 		ended <- agent.RunEnrolled(ctx, agent.Options{
 			Data:           data,
-			System:         root,
+			RootDir:        root,
 			Watch:          []string{"/etc"},
 			ActivitySource: "off",
 			Dial:           agent.DialLink,

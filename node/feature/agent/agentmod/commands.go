@@ -213,7 +213,7 @@ func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err er
 		AfterScan: resident.Shrink,
 	}
 	f.StringVar(&opts.Data, "data", defaultDataDir, "")
-	f.StringVar(&opts.System, "system", "/", "")
+	f.StringVar(&opts.RootDir, "system", "/", "")
 	f.StringVar(&opts.Libraries, "libraries", "", "")
 	f.BoolVar(&opts.Patches.Signed, "patch-signed", false, "")
 	f.StringVar(&opts.Patches.Pins, "patch-pins", "", "")
