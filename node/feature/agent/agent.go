@@ -92,8 +92,9 @@ func forwardInputs(
 		return err
 	}
 	return collector.New(collector.Config{
-		Inputs:    inputs,
-		Journal:   to,
+		Inputs:  inputs,
+		Journal: to,
+		// Packs define how log formats are parsed. The agent has none.
 		Packs:     normalize.NewPacks(noPacks),
 		Dir:       filepath.Join(dataDir, "positions"),
 		Retention: maxLogAge,

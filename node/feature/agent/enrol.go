@@ -45,7 +45,7 @@ type state struct {
 	// Baseline is the YAML text of the site's own configuration checks.
 	Baseline  string            `json:"baseline,omitempty"`
 	Libraries map[string]string `json:"libraries,omitempty"` // installed version of each signature library, by name
-	// Done holds the most recent orders, so that none is executed twice.
+	// Done holds the most recently completed orders (signed commands from the site), so that none is executed twice.
 	Done []completedOrder `json:"done,omitempty"`
 }
 

@@ -226,6 +226,7 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 			return err
 		}
 		e.recordTaskResult("keep what the site says", e.applyAnswer(&answer))
+		// Upload events only if the node wants them, has accepted the report, and has sent no order to execute first.
 		if welcome.Events && answer.Taken && answer.Order == nil {
 			e.recordTaskResult("hand over events", e.uploadEvents(ctx, conn))
 		}
@@ -244,13 +245,14 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
 }
 
-// condition returns the agent's own status. Hears names the source of kernel activity.
+// condition returns the agent's own status, for its report to the site.
 func (e *enrolledAgent) condition() protocol.Condition {
 	c := protocol.Condition{
-		Version:   e.Version,
-		Allows:    e.Allow,
-		Hears:     activity.Off,
-		Watched:   len(e.files.Index.Files),
+		Version: e.Version,
+		Allows:  e.Allow,
+		Hears:   activity.Off,
+		Watched: len(e.files.Index.Files),
+		// Left counts the files that the scan left out.
 		Unwatched: e.files.Index.Left,
 		Dropped:   e.spool.Dropped(),
 		Faults:    slices.Sorted(maps.Values(e.taskErrors)),

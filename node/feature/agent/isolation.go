@@ -49,6 +49,8 @@ func Release(dataDir string, firewall Firewall) error {
 	return errors.Join(os.RemoveAll(filepath.Join(dataDir, isolationFile)), firewall.Release())
 }
 
+// isolate executes an order to cut the host off from the network. The site's nodes stay reachable, so that the site can
+// release the host.
 func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 	nodes := e.isolation.current().Nodes
 	if len(nodes) == 0 {
@@ -95,10 +97,11 @@ type isolationManager struct {
 
 func newIsolationManager(opts Options) *isolationManager {
 	return &isolationManager{
-		dataDir:   opts.Data,
-		allowed:   slices.Contains(opts.Allow, protocol.DoIsolate),
-		firewall:  opts.Firewall,
-		log:       opts.Logger,
+		dataDir:  opts.Data,
+		allowed:  slices.Contains(opts.Allow, protocol.DoIsolate),
+		firewall: opts.Firewall,
+		log:      opts.Logger,
+		// Round(0) strips the monotonic clock reading.
 		wallClock: func() time.Time { return time.Now().Round(0) },
 		started:   make(chan struct{}, 1),
 	}

@@ -31,6 +31,7 @@ var errRetryLater = errors.New("it will be tried again")
 
 // handleOrder verifies an order and executes it at most once. A repeated order gets the outcome of the first execution.
 func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed, nonce string) error {
+	// Open verifies that this host's site signed the order for this host and this check-in.
 	o, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
 	if err != nil {
 		return fmt.Errorf("it is not trusted: %w", err)

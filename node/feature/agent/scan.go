@@ -18,13 +18,14 @@ import (
 )
 
 // fileState holds the last file scan and the changes not yet reported to the site. They are saved together, so that no
-// change is lost between scanning and reporting. Untold counts the unexplained changes that did not fit in Changes.
+// change is lost between scanning and reporting.
 type fileState struct {
 	Index    integrity.Index
 	Versions map[string]string // package versions at that scan
 	Changes  []integrity.Change
-	Untold   uint16
-	Samples  []string // paths of files to send as samples
+	// Untold counts the changes that did not fit in Changes and that no package upgrade explains.
+	Untold  uint16
+	Samples []string // paths of files to send as samples
 }
 
 // add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
