@@ -21,7 +21,8 @@ const Rules = `-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec
 -a always,exit -F arch=b64 -S connect -k ` + connectKey + "\n"
 
 const (
-	// identifies connect: other calls carry addresses too, and call numbers differ by architecture
+	// connectKey is the audit rule key that identifies the connect system call. It is needed because other calls carry
+	// addresses too, and call numbers differ by architecture.
 	connectKey = "fengsui-connect"
 	pendingMax = 256 // system calls whose last record has not arrived
 	commandMax = 4096
@@ -117,6 +118,7 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 			c.To = socketAddress([]byte(unquote(value)))
 		}
 	}
+	// AUDIT_EOE is the last record of a system call.
 	if kind != unix.AUDIT_EOE {
 		return Activity{}, false
 	}

@@ -102,6 +102,7 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 	defer context.AfterFunc(ctx, func() { _ = s.ring.Close() })()
 	var r ringbuf.Record
 	for {
+		// The deadline interrupts reading about once a second, to refresh the count of lost records.
 		s.ring.SetDeadline(time.Now().Add(time.Second))
 		err := s.ring.ReadInto(&r)
 		for ; err == nil; err = s.ring.ReadInto(&r) {
@@ -119,7 +120,8 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 	}
 }
 
-// decode parses a ring buffer record. Its size distinguishes a connection from a process start.
+// decode parses a ring buffer record. Its size distinguishes a connection from a process start. The constants named
+// at... are the byte offsets of its fields.
 func decode(record []byte) Activity {
 	number := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
 	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(record[atName:][:nameBytes])}

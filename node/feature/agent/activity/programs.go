@@ -101,6 +101,8 @@ func (a *assembler) connect() asm.Instructions {
 // begin reserves a record and writes the current process's PID, UID and name. An agent in a container sees only that
 // container's processes.
 func (a *assembler) begin(size int32) asm.Instructions {
+	// loadPID leaves the process's PID in regScratch. In another PID namespace it uses the PID within that namespace,
+	// and exits for processes outside it. The labels "out" and "full" are defined by end.
 	loadPID := asm.Instructions{
 		asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(regScratch, asm.R0),
 	}
