@@ -107,6 +107,8 @@ func agentInputs(files string, journal bool) (inputs []collector.Input, err erro
 	return inputs, nil
 }
 
+// setMemoryLimit sets the Go runtime's soft memory limit to maxMemoryPercent of the host's memory. governor.Self
+// returns a function that measures this process and its host.
 func setMemoryLimit() {
 	if host, err := governor.Self()(); err == nil { // if the memory size is unknown, there is no limit
 		debug.SetMemoryLimit(int64(host.Memory / 100 * maxMemoryPercent))
