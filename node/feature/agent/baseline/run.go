@@ -144,14 +144,14 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 			blocks = append(blocks, block{file: file, all: len(words) == 2 && strings.EqualFold(words[1], "all")})
 			return true
 		}
-		to := &general
+		target := &general
 		if n := len(blocks); n > 0 && blocks[n-1].file == file {
-			to = &blocks[n-1].assignment
+			target = &blocks[n-1].assignment
 		}
 		// The key may appear anywhere in the line, such as after "export" or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
-		if i >= 0 && i+1 < len(words) && (to.where == "" || !s.First) {
-			*to = assignment{words[i+1], where}
+		if i >= 0 && i+1 < len(words) && (target.where == "" || !s.First) {
+			*target = assignment{words[i+1], where}
 		}
 		return true
 	})
