@@ -143,6 +143,7 @@ func (c *Check) compile() (err error) {
 		return errors.New("want exactly one of setting, has, lacks, mode, running, closed")
 	case len(c.Files)+len(c.Running)+len(c.Closed) == 0:
 		return errors.New("want files")
+	// A setting must have exactly one of Is and Between.
 	case s != nil && (len(s.Is) > 0) == (len(s.Between) == 2):
 		return errors.New("a setting wants either is, or between with two numbers")
 	case len(c.Has)+len(c.Lacks)+len(c.Except) > patternMax:
@@ -155,6 +156,7 @@ func (c *Check) compile() (err error) {
 			return fmt.Errorf("%q is not a file pattern under /etc or /proc/sys", f)
 		}
 	}
+	// The leading zero makes an empty Mode parse as 0. Nine bits hold the permissions.
 	c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9)
 	if err != nil {
 		return fmt.Errorf("mode %q is not like \"640\"", c.Mode)

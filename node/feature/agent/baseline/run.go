@@ -65,6 +65,8 @@ type checkRun struct {
 	paths []string
 }
 
+// run evaluates the check according to which of its tests is set. found describes the evidence, such as a file and
+// line.
 func (c *checkRun) run(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
 	case c.Setting != nil:
@@ -144,6 +146,7 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 			blocks = append(blocks, block{file: file, all: len(words) == 2 && strings.EqualFold(words[1], "all")})
 			return true
 		}
+		// The line belongs to the latest block if that block began in this file, and otherwise to the general part.
 		target := &general
 		if n := len(blocks); n > 0 && blocks[n-1].file == file {
 			target = &blocks[n-1].assignment
