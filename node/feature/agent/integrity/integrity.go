@@ -59,12 +59,13 @@ type Index struct {
 // Change is a difference between two scans. What is "rights" if only the mode or the owner changed. Package names the
 // upgraded package that explains the change, if there is one.
 type Change struct {
-	Path    string    `json:"path"`
-	What    string    `json:"what" doc:"added, removed, content or rights"`
-	Before  string    `json:"before,omitempty" doc:"mode, owner and SM3"`
-	After   string    `json:"after,omitempty"`
-	At      time.Time `json:"at" doc:"when it was noticed"`
-	Package string    `json:"package,omitempty" doc:"whose new version explains it"`
+	Path   string    `json:"path"`
+	What   string    `json:"what" doc:"added, removed, content or rights"`
+	Before string    `json:"before,omitempty" doc:"mode, owner and SM3"`
+	After  string    `json:"after,omitempty"`
+	At     time.Time `json:"at" doc:"when it was noticed"`
+	// Package is the package whose upgrade explains the change.
+	Package string `json:"package,omitempty" doc:"whose new version explains it"`
 }
 
 func (f File) String() string {
