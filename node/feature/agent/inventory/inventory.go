@@ -52,7 +52,8 @@ type Collector struct {
 
 	dbModTime time.Time
 	packages  []software.Package
-	owners    map[string]string
+	// owners maps a file to the package that owns it.
+	owners map[string]string
 }
 
 // Collect returns the host's current inventory.
