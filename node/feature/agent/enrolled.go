@@ -158,7 +158,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		group.Go(func() error { return forwardInputs(ctx, agent.Inputs, agent.spool, agent.Data, agent.Logger) })
 	}
 	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site,
-		"hears", agent.condition().Hears,
+		"hears", agent.condition().ActivitySource,
 		"allows", agent.Allow)
 	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
 		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
@@ -227,7 +227,7 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 		}
 		e.recordTaskResult("keep what the site says", e.applyAnswer(&answer))
 		// Upload events only if the node wants them, has accepted the report, and has sent no order to execute first.
-		if welcome.Events && answer.Taken && answer.Order == nil {
+		if welcome.Events && answer.Accepted && answer.Order == nil {
 			e.recordTaskResult("hand over events", e.uploadEvents(ctx, conn))
 		}
 		return nil
@@ -248,10 +248,10 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 // condition returns the agent's own status, for its report to the site.
 func (e *enrolledAgent) condition() protocol.Condition {
 	c := protocol.Condition{
-		Version: e.Version,
-		Allows:  e.Allow,
-		Hears:   activity.Off,
-		Watched: len(e.files.Index.Files),
+		Version:        e.Version,
+		Allows:         e.Allow,
+		ActivitySource: activity.Off,
+		Watched:        len(e.files.Index.Files),
 		// Left counts the files that the scan left out.
 		Unwatched: e.files.Index.Left,
 		Dropped:   e.spool.Dropped(),
@@ -263,7 +263,7 @@ func (e *enrolledAgent) condition() protocol.Condition {
 		c.Faults = append(c.Faults, gap)
 	}
 	if e.kernel != nil {
-		c.Hears = e.kernel.Name()
+		c.ActivitySource = e.kernel.Name()
 		c.Dropped = c.Dropped + e.kernel.Lost()
 	}
 	return c
@@ -272,7 +272,7 @@ func (e *enrolledAgent) condition() protocol.Condition {
 func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
 	r := &protocol.Report{
 		Nonce: nonce, Condition: e.condition(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
-		Changes: e.files.Changes, Untold: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
+		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
 	}
 	// Send the findings only if the site's digest of them differs.
 	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
@@ -292,7 +292,7 @@ func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *pro
 // applyAnswer applies everything in the site's answer except its order.
 func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 	var errs []error
-	if a.Taken {
+	if a.Accepted {
 		e.outcome = nil
 		errs = append(errs, e.files.markReported(e.path(fileStateFile)))
 	}

@@ -60,7 +60,7 @@ func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 		return errors.New("no node address is known, so the site could not release the host from isolation")
 	}
 	return e.isolation.begin(isolation{Decided: o.Decided, Nodes: nodes, Allow: o.Allow},
-		min(o.For, protocol.IsolationMax))
+		min(o.Duration, protocol.IsolationMax))
 }
 
 func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {

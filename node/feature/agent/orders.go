@@ -36,7 +36,7 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	if err != nil {
 		return fmt.Errorf("it is not trusted: %w", err)
 	}
-	if o.Do == protocol.DoRelease {
+	if o.Action == protocol.DoRelease {
 		if o.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
 			return nil
 		}
@@ -54,7 +54,7 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	if err != nil {
 		e.outcome.Error = err.Error()
 	}
-	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Do, "name", o.Name,
+	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Action, "name", o.Name,
 		"version", o.Version, "error", e.outcome.Error)
 	e.state.Done = append(e.state.Done[max(0, len(e.state.Done)-maxCompletedOrders+1):],
 		completedOrder{*e.outcome, signed})
@@ -63,12 +63,12 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 
 func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) error {
 	switch {
-	case !slices.Contains(e.Allow, o.Do):
-		return fmt.Errorf("the host's owner does not allow %.40q", o.Do)
-	case o.Do == protocol.DoIsolate:
+	case !slices.Contains(e.Allow, o.Action):
+		return fmt.Errorf("the host's owner does not allow %.40q", o.Action)
+	case o.Action == protocol.DoIsolate:
 		return e.isolate(ctx, o)
-	case o.Do != protocol.DoPatch && o.Do != protocol.DoLibrary:
-		return fmt.Errorf("this agent knows no order %.40q", o.Do)
+	case o.Action != protocol.DoPatch && o.Action != protocol.DoLibrary:
+		return fmt.Errorf("this agent knows no order %.40q", o.Action)
 	}
 	file, err := e.download(ctx, o)
 	if errors.Is(err, errRetryLater) {
@@ -83,7 +83,7 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 		e.collector.InvalidateCache()
 		e.lastScan = time.Time{}
 	}()
-	if o.Do == protocol.DoLibrary {
+	if o.Action == protocol.DoLibrary {
 		return e.installLibrary(file, o)
 	}
 	manager := software.Find(e.RootDir)

@@ -70,23 +70,23 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	switch isolation := m.Isolation; stateOf(m, s) {
 	case Isolating:
 		return &protocol.Order{
-			ID:      isolation.orderID(),
-			Do:      protocol.DoIsolate,
-			Decided: isolation.Since,
-			For:     time.Until(isolation.Until),
-			Allow:   isolation.Allow,
+			ID:       isolation.orderID(),
+			Action:   protocol.DoIsolate,
+			Decided:  isolation.Since,
+			Duration: time.Until(isolation.Until),
+			Allow:    isolation.Allow,
 		}
 	case Releasing:
 		if !d.clock.HasPassed(isolation.Since, isolation.Until) {
 			// The isolation appears to have ended only because this node's clock jumped.
 			return nil
 		}
-		return &protocol.Order{ID: isolation.orderID(), Do: protocol.DoRelease, Decided: isolation.Since}
+		return &protocol.Order{ID: isolation.orderID(), Action: protocol.DoRelease, Decided: isolation.Since}
 	}
 	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
-			return &protocol.Order{ID: u.orderID(), Do: u.Kind, Name: u.Name, Version: u.To, File: u.File}
+			return &protocol.Order{ID: u.orderID(), Action: u.Kind, Name: u.Name, Version: u.To, File: u.File}
 		}
 	}
 	return nil

@@ -158,15 +158,15 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	}
 	answer := protocol.Answer{
 		// The report is accepted only if the host's key has not expired.
-		Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
-		Next:  CheckInInterval(len(d.members)),
-		Root:  svc.cfg.Authority.Root().Fingerprint(),
-		Nodes: svc.cfg.Nodes(),
+		Accepted: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
+		Next:     CheckInInterval(len(d.members)),
+		Root:     svc.cfg.Authority.Root().Fingerprint(),
+		Nodes:    svc.cfg.Nodes(),
 	}
 	if renewalDue && r.NextKey != (gmcrypto.Fingerprint{}) && r.NextKey != m.Key {
 		answer.Renewed = svc.setNextKey(ctx, *m, r.NextKey)
 	}
-	if !answer.Taken {
+	if !answer.Accepted {
 		return protocol.Write(conn, answer)
 	}
 	s, err := svc.processReport(ctx, d, m, &r, from)

@@ -342,7 +342,7 @@ func TestKeysAreRenewedAndRevoked(t *testing.T) {
 		for _, dark := range []time.Duration{61 * day, 365 * day} {
 			thief := puppet{s, "web", must(gmcrypto.LoadKey(filepath.Join(m.Data, "key"), nil))}
 			m.stop()
-			if pass(dark); thief.say(protocol.Report{}).Taken != (dark < keyExpiryAge) {
+			if pass(dark); thief.say(protocol.Report{}).Accepted != (dark < keyExpiryAge) {
 				t.Errorf("after %v the key is good for the wrong things", dark)
 			}
 			s.restart(m)

@@ -35,7 +35,7 @@ func TestSlowHostsGiveWay(t *testing.T) {
 			t.Helper()
 			began := time.Now()
 			if a, err := quick.visit(protocol.Hello{Host: quick.name},
-				protocol.Report{}); !a.Taken || time.Since(began) > within || s.Preempted() != ended {
+				protocol.Report{}); !a.Accepted || time.Since(began) > within || s.Preempted() != ended {
 				t.Fatalf("%+v, %v after %v; %d visits were ended", a, err, time.Since(began), s.Preempted())
 			}
 		}
@@ -62,7 +62,7 @@ func TestSlowHostsGiveWay(t *testing.T) {
 		var a protocol.Answer
 		oldest := conns[protectedSlots-1]
 		if err := errors.Join(protocol.Write(oldest, protocol.Report{}),
-			protocol.Read(oldest, protocol.FrameMax, &a)); !a.Taken {
+			protocol.Read(oldest, protocol.FrameMax, &a)); !a.Accepted {
 			t.Errorf("a host on a slow link: %v", err)
 		}
 	})

@@ -205,7 +205,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	}
 	// Untold counts further changes that the host did not list in the report.
 	count, text := len(unexplained)+
-		int(r.Untold), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
+		int(r.OmittedChanges), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
 	if count > 1 {
 		text += fmt.Sprintf(", and %d more", count-1)
 	}

@@ -48,11 +48,11 @@ type SignatureFile struct {
 type Condition struct {
 	Version string   `json:"version"`
 	Allows  []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
-	// Hears names the source from which the agent learns of process starts and connections.
-	Hears     string `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
-	Watched   int    `json:"watched" doc:"files"`
-	Unwatched int    `json:"unwatched,omitempty" doc:"files beyond the bound"`
-	Dropped   uint64 `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
+	// ActivitySource names the source from which the agent learns of process starts and connections.
+	ActivitySource string `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
+	Watched        int    `json:"watched" doc:"files"`
+	Unwatched      int    `json:"unwatched,omitempty" doc:"files beyond the bound"`
+	Dropped        uint64 `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
 	// Faults lists the agent's current errors.
 	Faults []string `json:"faults,omitempty" maxItems:"8"`
 	// Isolated reports whether the host's firewall currently enforces a network isolation.
@@ -68,10 +68,10 @@ type Report struct {
 	Baseline  string             `json:"baseline"` // digest of the host's copy of the site's own checks
 	Changes   []integrity.Change `json:"changes,omitempty"`
 	// number of further unexplained changes that did not fit in Changes
-	Untold  uint16               `json:"untold,omitempty"`
-	Sample  *Sample              `json:"sample,omitempty"`
-	Outcome *Outcome             `json:"outcome,omitempty"`
-	NextKey gmcrypto.Fingerprint `json:"next_key,omitzero"`
+	OmittedChanges uint16               `json:"untold,omitempty"`
+	Sample         *Sample              `json:"sample,omitempty"`
+	Outcome        *Outcome             `json:"outcome,omitempty"`
+	NextKey        gmcrypto.Fingerprint `json:"next_key,omitzero"`
 }
 
 // Sample is a program that has appeared on the host, sent for analysis.
@@ -90,9 +90,9 @@ type Outcome struct {
 // Answer is the site's reply to a Report.
 type Answer struct {
 	// the report was accepted; false if the host's key has expired
-	Taken   bool    `json:"taken"`
-	Renewed bool    `json:"renewed,omitempty"` // the site has registered Report.NextKey
-	Order   *Signed `json:"order,omitempty"`
+	Accepted bool    `json:"taken"`
+	Renewed  bool    `json:"renewed,omitempty"` // the site has registered Report.NextKey
+	Order    *Signed `json:"order,omitempty"`
 	// Baseline, if not nil, replaces the host's copy of the site's own checks.
 	Baseline *string `json:"baseline,omitempty"`
 	// Next is the delay until the next check-in.

@@ -31,15 +31,15 @@ const orderLabel gmcrypto.Label = "host order v1"
 
 // Order is an instruction for one host, valid for one check-in.
 type Order struct {
-	ID    string `json:"id"`
-	Host  string `json:"host"`
-	Nonce string `json:"nonce"` // nonce of the report that it answers; prevents replay without relying on clocks
-	Do    string `json:"do"`
+	ID     string `json:"id"`
+	Host   string `json:"host"`
+	Nonce  string `json:"nonce"` // nonce of the report that it answers; prevents replay without relying on clocks
+	Action string `json:"do"`
 
 	Decided time.Time `json:"decided,omitzero"` // when the isolation that this order starts or ends was decided
-	// For is the duration of an isolation, and Allow lists the networks that stay reachable during it.
-	For   time.Duration  `json:"for,omitempty"`
-	Allow []netip.Prefix `json:"allow,omitempty"`
+	// Duration is the duration of an isolation, and Allow lists the networks that stay reachable during it.
+	Duration time.Duration  `json:"for,omitempty"`
+	Allow    []netip.Prefix `json:"allow,omitempty"`
 
 	// Name, Version and File describe the package of DoPatch or the library of DoLibrary.
 	Name    string   `json:"name,omitempty"`

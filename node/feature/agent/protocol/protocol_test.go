@@ -24,7 +24,7 @@ func TestOnlyTheOwnSiteOrders(t *testing.T) {
 			must(identity.IssueSite(top, root, code, "", key.Public(), from, 24*time.Hour)), root,
 		}
 	}
-	own, order := county("440106"), &Order{Host: "web", Nonce: "now", Do: DoRelease}
+	own, order := county("440106"), &Order{Host: "web", Nonce: "now", Action: DoRelease}
 	changed := must(order.Sign(key, own))
 	changed.Order = bytes.Replace(changed.Order, []byte(DoRelease), []byte(DoIsolate), 1)
 	for name, s := range map[string]*Signed{

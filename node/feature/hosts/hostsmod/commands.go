@@ -238,7 +238,7 @@ func showHost(f *command.Flags) hostAction {
 			"state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)),
 			"seen", command.FormatTime(h.Seen),
 			"allows", strings.Join(h.Agent.Allows, ", "),
-			"hears", h.Agent.Hears,
+			"hears", h.Agent.ActivitySource,
 		}
 		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
