@@ -50,9 +50,11 @@ type Condition struct {
 	Allows  []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
 	// ActivitySource names the source from which the agent learns of process starts and connections.
 	ActivitySource string `json:"hears" doc:"of processes and connections: ebpf, audit or off"`
-	Watched        int    `json:"watched" doc:"files"`
-	Unwatched      int    `json:"unwatched,omitempty" doc:"files beyond the bound"`
-	Dropped        uint64 `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
+	// Watched is the number of files whose integrity is monitored. Unwatched counts those left out because of the
+	// limit.
+	Watched   int    `json:"watched" doc:"files"`
+	Unwatched int    `json:"unwatched,omitempty" doc:"files beyond the bound"`
+	Dropped   uint64 `json:"dropped,omitempty" doc:"events that found no room since the agent started"`
 	// Faults lists the agent's current errors.
 	Faults []string `json:"faults,omitempty" maxItems:"8"`
 	// Isolated reports whether the host's firewall currently enforces a network isolation.
@@ -67,7 +69,7 @@ type Report struct {
 	Findings  *Findings          `json:"findings,omitempty"`
 	Baseline  string             `json:"baseline"` // digest of the host's copy of the site's own checks
 	Changes   []integrity.Change `json:"changes,omitempty"`
-	// number of further unexplained changes that did not fit in Changes
+	// OmittedChanges is the number of further unexplained changes that did not fit in Changes.
 	OmittedChanges uint16               `json:"untold,omitempty"`
 	Sample         *Sample              `json:"sample,omitempty"`
 	Outcome        *Outcome             `json:"outcome,omitempty"`
@@ -80,7 +82,7 @@ type Sample struct {
 	Content []byte `json:"content"`
 }
 
-// Outcome is the result of an order.
+// Outcome is the result of an order, which is a signed instruction from the site to the host.
 type Outcome struct {
 	Order string    `json:"order"`
 	Error string    `json:"error,omitempty"`
@@ -89,7 +91,7 @@ type Outcome struct {
 
 // Answer is the site's reply to a Report.
 type Answer struct {
-	// the report was accepted; false if the host's key has expired
+	// Accepted reports whether the site accepted the report. It is false if the host's key has expired.
 	Accepted bool    `json:"taken"`
 	Renewed  bool    `json:"renewed,omitempty"` // the site has registered Report.NextKey
 	Order    *Signed `json:"order,omitempty"`
