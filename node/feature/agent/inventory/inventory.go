@@ -59,7 +59,7 @@ type Collector struct {
 // Collect returns the host's current inventory.
 func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
 	manager := software.Find(c.Root)
-	if changed := manager.Changed(); c.owners == nil || !changed.Equal(c.dbModTime) {
+	if changed := manager.DatabaseModTime(); c.owners == nil || !changed.Equal(c.dbModTime) {
 		packages, err := manager.Installed(ctx)
 		if err != nil {
 			return Inventory{}, err

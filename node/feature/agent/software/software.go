@@ -64,8 +64,8 @@ func Find(root string) Manager {
 	return Manager{root: root}
 }
 
-// Changed returns the time when the package manager last wrote its database.
-func (m Manager) Changed() time.Time {
+// DatabaseModTime returns the time when the package manager last wrote its database.
+func (m Manager) DatabaseModTime() time.Time {
 	info, err := os.Stat(filepath.Join(m.root, m.database))
 	if err != nil {
 		return time.Time{}
@@ -114,14 +114,14 @@ func queryPackages(ctx context.Context, command ...string) (list []Package, err 
 // Owners returns the package that owns each file, or "" for a file without one.
 func (m Manager) Owners(ctx context.Context, files []string) (map[string]string, error) {
 	// A package may list /lib/x where the kernel says /usr/lib/x.
-	merged := map[string]string{}
+	ownerByPath := map[string]string{}
 	for _, f := range files {
-		merged[strings.TrimPrefix(f, "/usr")] = ""
+		ownerByPath[strings.TrimPrefix(f, "/usr")] = ""
 	}
 	record := func(name, file []byte) {
 		file = bytes.TrimPrefix(file, []byte("/usr"))
-		if _, wanted := merged[string(file)]; wanted {
-			merged[string(file)] = string(name)
+		if _, wanted := ownerByPath[string(file)]; wanted {
+			ownerByPath[string(file)] = string(name)
 		}
 	}
 	var err error
@@ -138,7 +138,7 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	}
 	owners := make(map[string]string, len(files))
 	for _, f := range files {
-		owners[f] = merged[strings.TrimPrefix(f, "/usr")]
+		owners[f] = ownerByPath[strings.TrimPrefix(f, "/usr")]
 	}
 	return owners, err
 }
