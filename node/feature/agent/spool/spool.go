@@ -86,7 +86,8 @@ func (s *Spool) Append(ctx context.Context, b *event.Batch) error {
 	return nil
 }
 
-// Offer writes a batch of logs if there is space, and reports whether it did.
+// Offer writes a batch of logs if there is space, and reports whether it did. Logs are accepted only while the spool is
+// less than half full, which leaves the rest for the events from Add.
 func (s *Spool) Offer(b *event.Batch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
