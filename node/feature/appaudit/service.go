@@ -32,13 +32,13 @@ const (
 // Config connects a Service to its node.
 type Config struct {
 	business.Site
-	Node         string
-	Observations *lwwstore.Store
-	File         string // path of the file with the learnt baselines
-	Sealer       *gmcrypto.Sealer
-	Use          func(engine.Detector) // installs the detector, which is nil when no system is described
-	Logger       *slog.Logger
-	Damaged      func() // optional; called if File cannot be read
+	Node            string
+	Observations    *lwwstore.Store
+	File            string // path of the file with the learnt baselines
+	Sealer          *gmcrypto.Sealer
+	InstallDetector func(engine.Detector) // installs the detector, which is nil when no system is described
+	Logger          *slog.Logger
+	OnDamaged       func() // optional; called if File cannot be read
 }
 
 // Service holds the active descriptions of business systems. It is safe for concurrent use.
@@ -116,7 +116,7 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 func (svc *Service) applySystems(list []*business.System) {
 	if len(list) == 0 {
 		if svc.systems.Swap(nil) != nil {
-			svc.cfg.Use(nil)
+			svc.cfg.InstallDetector(nil)
 		}
 		return
 	}
@@ -124,14 +124,14 @@ func (svc *Service) applySystems(list []*business.System) {
 		if err := svc.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
 			svc.cfg.Logger.Warn("the baselines of business systems must be relearned", "file", svc.cfg.File,
 				"error", err)
-			if svc.cfg.Damaged != nil {
-				svc.cfg.Damaged()
+			if svc.cfg.OnDamaged != nil {
+				svc.cfg.OnDamaged()
 			}
 		}
 		close(svc.started)
 	})
 	svc.systems.Store(&list)
-	svc.cfg.Use(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
+	svc.cfg.InstallDetector(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
 }
 
 func (svc *Service) restore() error {

@@ -39,7 +39,7 @@ func TestARestartLosesNoCountAndRepeatsNoAlert(t *testing.T) {
 		Observations: lwwstoretest.New(t, "440106"),
 		File:         filepath.Join(t.TempDir(), "business"),
 		Sealer:       sealer,
-		Use: func(d engine.Detector) {
+		InstallDetector: func(d engine.Detector) {
 			d.(engine.EventDetector).NewJudge(func(*alert.Alert) { alerts++ }).Event(&export)
 		},
 	}

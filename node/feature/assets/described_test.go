@@ -17,9 +17,9 @@ func TestAChangeOnADescribedServerNamesItsSystem(t *testing.T) {
 	s, network := newSite(t, lwwstoretest.New(t, county)), portscantest.Network()
 	shop := network.Addr().Next()
 	described := appaudit.New(appaudit.Config{
-		Observations: s.cfg.Observations,
-		File:         filepath.Join(t.TempDir(), "business"),
-		Use:          func(engine.Detector) {},
+		Observations:    s.cfg.Observations,
+		File:            filepath.Join(t.TempDir(), "business"),
+		InstallDetector: func(engine.Detector) {},
 	})
 	apply, _ := described.Build([]policy.Document{{Body: fmt.Appendf(nil, "system: shop\nservers: %s:2201", shop)}})
 	must(apply(t.Context()))

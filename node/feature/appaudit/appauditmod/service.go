@@ -43,8 +43,8 @@ func (m *Module) openBusiness() {
 		Sealer:       m.Cred.Sealer,
 		Logger:       m.Log.With("part", "business"),
 		// A damaged file is moved aside. If that fails, the file is overwritten later.
-		Damaged: func() { _ = m.Inventory.PutAside("business") },
-		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
+		OnDamaged:       func() { _ = m.Inventory.PutAside("business") },
+		InstallDetector: func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
 	memory := &m.svc.Memory
 	memory.ActorsMax = m.Limits.Value(limits.BusinessActors)
