@@ -43,6 +43,7 @@ type Config struct {
 
 // Service holds the active descriptions of business systems. It is safe for concurrent use.
 type Service struct {
+	// Memory holds the learnt baselines and the usage that has been counted but not yet stored.
 	Memory business.Memory
 
 	cfg               Config
@@ -75,6 +76,7 @@ func New(cfg Config) *Service {
 
 // appendSystems appends the systems described in a policy to list.
 func appendSystems(list []*business.System, name string, body []byte) ([]*business.System, error) {
+	// A policy's body may bundle several files.
 	for _, f := range sigma.Unbundle(name, body) {
 		more, err := business.Read(f.Name, f.Text)
 		if err != nil {
