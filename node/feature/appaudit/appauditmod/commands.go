@@ -52,6 +52,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 				return err
 			}
 			for _, p := range proposal.Polls {
+				// A poll is a request that clients repeat periodically. Counted means that it stays in the statistics.
 				if p.Counted {
 					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n",
 						terminal.Clean(p.Pattern()), p.Period)

@@ -31,8 +31,10 @@ import (
 func (m *Module) openBusiness() {
 	m.svc = appaudit.New(appaudit.Config{
 		Site: business.Site{
+			// Worked reports whether day is a working day.
 			Worked: func(day time.Time) bool { return m.cases.Engine.Plans.Calendar().IsWorkday(day) },
 			Mask: func(account string) string {
+				// Answers returns the masking rules for search results.
 				return masking.MaskField(m.masking.Answers(), event.UserName, account)
 			},
 			Table: m.data.Catalog.Table,
@@ -48,6 +50,7 @@ func (m *Module) openBusiness() {
 	})
 	memory := &m.svc.Memory
 	memory.ActorsMax = m.Limits.Value(limits.BusinessActors)
+	// Crowded counts the actors and days of statistics that were evicted because of size limits.
 	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) {
 		return int64(memory.Actors()), memory.Crowded.Load()
 	})
@@ -61,6 +64,7 @@ func (m *Module) openBusiness() {
 // displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
 // a search, and also masks names.
 func (m *Module) displayMasker() func(event.Name, string) string {
+	// privacy.Answers selects the rules for search results. Seals encrypts and decrypts personal data in fields.
 	masks := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals)
 	sealing := m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
@@ -156,6 +160,7 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Seals decrypts personal data. For a caller without the right to see raw data, it hides passwords and excerpts.
 	seals := m.masking.Seals
 	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
