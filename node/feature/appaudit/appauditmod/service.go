@@ -143,10 +143,10 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 }
 
 // leadOf extracts the starting point of a trace from an alert: its system, time, addresses and last event.
-func leadOf(a *api.Alert) trace.AlertLead {
-	l := trace.AlertLead{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
+func leadOf(a *api.Alert) trace.AlertOrigin {
+	l := trace.AlertOrigin{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
 	for i, end := range []string{a.SrcIP, a.DestIP} {
-		l.Ends[i], _ = netip.ParseAddr(end) // an alert may lack either
+		l.Addresses[i], _ = netip.ParseAddr(end) // an alert may lack either
 	}
 	if len(a.Events) > 0 {
 		l.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])

@@ -71,15 +71,15 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	first := actions[0]
 	last := actions[len(actions)-1]
 	s := &Session{
-		ID:       shortID(last.Session),
-		Account:  first.Account,
-		Program:  first.isProgram(),
-		From:     first.At,
-		To:       last.At,
-		Acts:     len(actions),
-		Rows:     rowsRead(actions),
-		Inferred: !slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred }),
-		Machines: []*Machine{},
+		ID:        shortID(last.Session),
+		Account:   first.Account,
+		IsProgram: first.isProgram(),
+		From:      first.At,
+		To:        last.At,
+		Acts:      len(actions),
+		Rows:      rowsRead(actions),
+		Inferred:  !slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred }),
+		Machines:  []*Machine{},
 	}
 	if s.ID != last.Session {
 		t.trace.sessionIDs[last.Session] = true
@@ -115,7 +115,7 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		}
 	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return a.At.Compare(b.At) })
-	t.addGapIf(s.Person == "" && !s.Program, NoPerson)
+	t.addGapIf(s.Person == "" && !s.IsProgram, NoPerson)
 	return s
 }
 
@@ -168,12 +168,12 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 		Agent:   cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
 	}
 	m.Asset, m.Place = t.Machine(act.Address)
-	granted := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
+	leaseFilter := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
 		act.Address)
 	var lease Row
 	for _, store := range []string{logStore, trafficStore} {
 		if rows, _ := t.search(ctx, Search{
-			store, granted, act.At.Add(-2 * week), act.At.Add(time.Second), 1,
+			store, leaseFilter, act.At.Add(-2 * week), act.At.Add(time.Second), 1,
 		}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
 			lease, m.Leased = rows[0], timeOf(rows[0])
 		}

@@ -54,12 +54,12 @@ var gapMessages = map[Gap]string{
 // Session is one period of activity of one account.
 type Session struct {
 	// ID is the beginning of the system's own session ID. If it is empty, the actions were grouped by address and time.
-	ID      string `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
-	Account string `json:"account,omitempty"`
-	Role    string `json:"role,omitempty"`
-	Program bool   `json:"program,omitempty"`
-	Person  string `json:"person,omitempty"`
-	Unit    string `json:"unit,omitempty"`
+	ID        string `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
+	Account   string `json:"account,omitempty"`
+	Role      string `json:"role,omitempty"`
+	IsProgram bool   `json:"program,omitempty"`
+	Person    string `json:"person,omitempty"`
+	Unit      string `json:"unit,omitempty"`
 	// Inferred means that only time and row count link the session to the trace's starting point.
 	Inferred bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
 	From     time.Time  `json:"from"`
@@ -170,7 +170,7 @@ func (t *Trace) Report(translate func(string) string) string {
 		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
 			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows),
 			textIf(s.Inferred, translate("inferred from time and amount")))
-		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.Program, translate("a program")),
+		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.IsProgram, translate("a program")),
 			s.Person, s.Unit)
 		for _, m := range s.Machines {
 			line("machine", m.Address, m.Host, m.MAC,

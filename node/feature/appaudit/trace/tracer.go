@@ -52,12 +52,12 @@ type Query struct {
 	Until time.Time `json:"until,omitzero"`
 }
 
-// AlertLead holds the details of an alert from which a trace starts.
-type AlertLead struct {
-	System string // if "", the system that has a server at one of the Ends
-	Event  string // its event.id, if any
-	At     time.Time
-	Ends   [2]netip.Addr
+// AlertOrigin holds the details of an alert from which a trace starts.
+type AlertOrigin struct {
+	System    string // if "", the system that has a server at one of the Addresses
+	Event     string // its event.id, if any
+	At        time.Time
+	Addresses [2]netip.Addr
 }
 
 // Search is a request for the newest matching events of a store.
@@ -77,23 +77,23 @@ type Tracer struct {
 }
 
 // FromAlert traces the activity that caused an alert.
-func (t *Tracer) FromAlert(ctx context.Context, lead AlertLead) (*Trace, error) {
+func (t *Tracer) FromAlert(ctx context.Context, origin AlertOrigin) (*Trace, error) {
 	i := slices.IndexFunc(t.Systems, func(s *business.System) bool {
-		return s.Name == lead.System || lead.System == "" && slices.ContainsFunc(lead.Ends[:], s.Serves)
+		return s.Name == origin.System || origin.System == "" && slices.ContainsFunc(origin.Addresses[:], s.Serves)
 	})
 	if i < 0 {
 		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrNothingToTrace)
 	}
 	builder := t.newBuilder(t.Systems[i])
 	var seeds []action
-	if lead.Event != "" {
-		seeds = builder.find(ctx, fmt.Sprintf("event.id:=%q", lead.Event), time.Time{}, time.Time{})
+	if origin.Event != "" {
+		seeds = builder.find(ctx, fmt.Sprintf("event.id:=%q", origin.Event), time.Time{}, time.Time{})
 	}
 	// If the alert's event gives no seeds, use the actions of its client address at that time.
-	for _, end := range lead.Ends {
-		if len(seeds) == 0 && end.IsValid() && !builder.system.Serves(end) {
-			seeds = builder.findMatching(ctx, "", end, "", lead.At.Add(-simultaneousWindow),
-				lead.At.Add(simultaneousWindow))
+	for _, addr := range origin.Addresses {
+		if len(seeds) == 0 && addr.IsValid() && !builder.system.Serves(addr) {
+			seeds = builder.findMatching(ctx, "", addr, "", origin.At.Add(-simultaneousWindow),
+				origin.At.Add(simultaneousWindow))
 		}
 	}
 	return builder.follow(ctx, seeds)
