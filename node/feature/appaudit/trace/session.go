@@ -49,6 +49,7 @@ func splitSessions(actions []action) (sessions [][]action) {
 	return sessions
 }
 
+// rowsRead sums the rows that the actions read. A read with an unknown row count counts as one row.
 func rowsRead(actions []action) (rows int64) {
 	for i := range actions {
 		if actions[i].Reads() {
@@ -91,9 +92,11 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	for i, act := range actions {
 		s.Role = cmp.Or(s.Role, act.Role)
 		s.Person = cmp.Or(s.Person, act.row["user.full_name"])
+		// The session's own actions are not inferred.
 		t.addStep(s, act, false)
 		if act.Address.IsValid() &&
 			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
+			// The gap Cut marks the trace as truncated.
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
@@ -171,6 +174,7 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 	leaseFilter := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
 		act.Address)
 	var lease Row
+	// Take the newest lease of the two weeks before the action, reading one row from each store.
 	for _, store := range []string{logStore, trafficStore} {
 		if rows, _ := t.search(ctx, Search{
 			store, leaseFilter, act.At.Add(-2 * week), act.At.Add(time.Second), 1,

@@ -19,13 +19,15 @@ import (
 // Row is a stored event: its values by field name.
 type Row = map[string]string
 
-// Trace is the result of tracing.
+// Trace lists the sessions in a business system that lie behind an alert or a query, with their accounts, people and
+// machines.
 type Trace struct {
 	System string `json:"system"`
 	Title  string `json:"title"`
 	// Sessions lists the sessions of people before those of programs, and those that read the most rows first.
 	Sessions []*Session `json:"sessions" doc:"those of people first, and of them who read most"`
-	Gaps     []Gap      `json:"gaps" enum:"events,cut,person,machine"`
+	// Gaps lists what the trace could not determine.
+	Gaps []Gap `json:"gaps" enum:"events,cut,person,machine"`
 	// Events is the number of events that the trace is based on.
 	Events int `json:"events" doc:"how many it rests on"`
 
@@ -38,7 +40,8 @@ type Gap string
 
 // Kinds of gaps; gapMessages explains them.
 const (
-	NoEvents  Gap = "events"
+	NoEvents Gap = "events"
+	// Cut means that the trace is incomplete, because a limit was reached or a node did not answer.
 	Cut       Gap = "cut"
 	NoPerson  Gap = "person"
 	NoMachine Gap = "machine"
@@ -89,10 +92,12 @@ type Step struct {
 	Store    string        `json:"store"`
 	Verb     business.Verb `json:"verb"`
 	Resource string        `json:"resource"`
-	Table    bool          `json:"table,omitempty"`
-	Refused  bool          `json:"refused,omitempty"`
+	// Table means that Resource is a database table.
+	Table   bool `json:"table,omitempty"`
+	Refused bool `json:"refused,omitempty"`
 	// IsSeed means that the step contains an action that the trace started from.
-	IsSeed   bool  `json:"asked,omitempty" doc:"the question led here"`
+	IsSeed bool `json:"asked,omitempty" doc:"the question led here"`
+	// Inferred means that the step is a database statement that was linked to an export only by time and row count.
 	Inferred bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
 	Acts     int   `json:"acts"`
 	Rows     int64 `json:"rows"`

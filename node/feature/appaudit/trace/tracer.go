@@ -54,9 +54,10 @@ type Query struct {
 
 // AlertOrigin holds the details of an alert from which a trace starts.
 type AlertOrigin struct {
-	System    string // if "", the system that has a server at one of the Addresses
-	Event     string // its event.id, if any
-	At        time.Time
+	System string // if "", the system that has a server at one of the Addresses
+	Event  string // its event.id, if any
+	At     time.Time
+	// Addresses holds the alert's source and destination.
 	Addresses [2]netip.Addr
 }
 
@@ -249,6 +250,7 @@ func eventOf(e *event.Event, row Row) *event.Event {
 // requests from the same address at the same time. For a database statement, they are the first non-empty set of:
 // requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
+	// Requests are the nearby events that have an account and no database statement.
 	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow),
 		seed.At.Add(requestStatementWindow)), func(act action) bool { return act.Account == "" })
 	isSimultaneous := func(act action) bool { return act.At.Sub(seed.At).Abs() <= simultaneousWindow }
@@ -256,6 +258,7 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 	if seed.Database {
 		tests = []func(action) bool{
 			func(act action) bool { return seed.Rows > 1 && act.Rows == seed.Rows },
+			// Whole means that the statement affects all rows of its table.
 			func(act action) bool { return seed.Reads() && seed.Whole && act.Reads() && act.Verb == business.Export },
 			func(act action) bool {
 				return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
