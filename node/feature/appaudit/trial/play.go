@@ -88,7 +88,7 @@ func (p *player) filesIn(root string) (files []string, err error) {
 
 // playFile replays one file, and adds notes about the records that were not understood.
 func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
-	var records, acts, undated int
+	var records, understood, undated int
 	var names []string
 	began := time.Now().UnixNano()
 	sorted := sorter{sink: sink}
@@ -107,7 +107,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
 		// Records from exports already have their time. A record that is understood but has no time is left out.
 		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
-			acts++
+			understood++
 			if !dated {
 				undated++
 				return
@@ -130,18 +130,18 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	if sorted.overflowed {
 		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
 	}
-	if len(headings) > 0 && (exported || acts == 0) {
+	if len(headings) > 0 && (exported || understood == 0) {
 		names = headings
 	}
 	for _, name := range names {
 		p.seen = addName(p.seen, name)
 	}
-	p.anyUnderstood = p.anyUnderstood || acts > undated
+	p.anyUnderstood = p.anyUnderstood || understood > undated
 	switch {
 	case undated > 0:
 		p.notes = append(p.notes,
 			fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
-	case acts == 0 && records > 0:
+	case understood == 0 && records > 0:
 		p.notes = append(p.notes, fmt.Errorf("%s: none of its %d records was understood", path, records))
 	}
 	return nil
