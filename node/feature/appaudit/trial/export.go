@@ -165,6 +165,7 @@ func (p *player) playTable(
 		Options:  table.Options{RowsMax: sortedMax},
 		IsHeader: p.areHeadings,
 	}, func(r table.Row) error {
+		// Fault is the reason why the row could not be read, and Place describes its position in the file.
 		if r.Fault != "" {
 			skippedRows.add(r.Place(), errors.New(r.Fault))
 			return nil

@@ -65,6 +65,7 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 		}
 	}
 	for _, heading := range slices.Sorted(maps.Keys(p.columns)) {
+		// A heading given with --column must be a standard field or occur in the files.
 		if _, standard := event.Lookup(heading); len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
 			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.seen))
 		}
@@ -117,6 +118,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	}
 	exported, headings, err := p.playExport(path, func(e *event.Event) { sorted.mustSort = true; emit(e) })
 	if !exported && err == nil {
+		// Read the file as a log or a capture, in the same way as a node would.
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
 	if errors.As(err, new(*sigma.DamageError)) {
@@ -130,6 +132,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	if sorted.overflowed {
 		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
 	}
+	// Use the table's headings as the field names if the file was read as an export, or if no record was understood.
 	if len(headings) > 0 && (exported || understood == 0) {
 		names = headings
 	}
