@@ -89,8 +89,8 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 // entryOf returns a machine's registration, from the directory or from the description of a business system.
 func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
 	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...)
-	if svc.cfg.System != nil {
-		if name := svc.cfg.System(m.Addr()); name != "" {
+	if svc.cfg.SystemAt != nil {
+		if name := svc.cfg.SystemAt(m.Addr()); name != "" {
 			entry = new(*cmp.Or(entry, &directory.Asset{}))
 			entry.System = name // the system's page finds alerts by this name, even if the directory uses another
 		}

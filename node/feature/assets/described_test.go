@@ -23,7 +23,7 @@ func TestAChangeOnADescribedServerNamesItsSystem(t *testing.T) {
 	})
 	apply, _ := described.Build([]policy.Document{{Body: fmt.Appendf(nil, "system: shop\nservers: %s:2201", shop)}})
 	must(apply(t.Context()))
-	s.cfg.System = described.SystemAt
+	s.cfg.SystemAt = described.SystemAt
 	s.authorise(scanpermit.Permit{Rate: 5000}, network)
 	scan := func() { must(s.Rescan(t.Context(), shop, "2201-2202")) }
 

@@ -16,7 +16,7 @@ func (svc *Service) evictAtLimits() {
 	svc.own.Evict(machines, svc.machinePriority)
 	svc.replicated.Evict(machines, svc.machinePriority)
 	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax),
-		func(it lwwstore.Item[Acquaintance]) lwwstore.Priority {
+		func(it lwwstore.Item[SeenPeriod]) lwwstore.Priority {
 			return priorityByTime(it.Value.First, it.Value.Last, externalAddressRetention)
 		})
 }

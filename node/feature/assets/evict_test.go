@@ -43,7 +43,7 @@ func TestAFloodOfAddressesDisplacesOnlyItsOwnKind(t *testing.T) {
 		check(s.recordExternalAddresses(outside))
 	}
 	for _, a := range []netip.Addr{registered, scanned, regular, addr("10.9.9.60")} {
-		if _, filed, _ := s.replicated.Get(county, a.String()); s.At(county, a) == nil || !filed {
+		if _, filed, _ := s.replicated.Get(county, a.String()); s.MachineAt(county, a) == nil || !filed {
 			t.Errorf("%s is gone", a)
 		}
 	}
@@ -68,13 +68,13 @@ func TestMachinesKnownFromUDPAloneHaveTheirOwnLimit(t *testing.T) {
 	}
 	err := s.AddSightings(udp("10.0.0.1"), udp("10.0.0.2"), udp("10.0.0.3"))
 	if held, refused := s.UDPOnlyHeld(); !errors.Is(err, lwwstore.ErrFull) || held != 2 || refused != 1 ||
-		s.At(county, addr("10.0.0.3")) != nil {
+		s.MachineAt(county, addr("10.0.0.3")) != nil {
 		t.Errorf("%d are held, %d were refused: %v", held, refused, err)
 	}
 	if err := s.AddSightings(asset.Sighting{
 		Addr:   addr("10.0.0.3"),
 		Source: asset.Traffic,
-	}); err != nil || s.At(county, addr("10.0.0.3")) == nil {
+	}); err != nil || s.MachineAt(county, addr("10.0.0.3")) == nil {
 		t.Errorf("a machine that uses TCP was not recorded: %v", err)
 	}
 }

@@ -13,7 +13,7 @@ type leaseConflict struct {
 }
 
 // LeasesIgnored counts the DHCP leases that would have taken an address from a server.
-func (svc *Service) LeasesIgnored() uint64 { return svc.ignored.Load() }
+func (svc *Service) LeasesIgnored() uint64 { return svc.leasesIgnored.Load() }
 
 // alertLeaseConflicts raises an alert for each conflict that involves a registered asset. These alerts have their own
 // hourly limit, so that forged leases cannot displace alerts about other changes.
@@ -21,7 +21,7 @@ func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 	if len(conflicts) == 0 {
 		return nil
 	}
-	svc.ignored.Add(uint64(len(conflicts)))
+	svc.leasesIgnored.Add(uint64(len(conflicts)))
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ func TestALeaseAgainstARegisteredServerIsReported(t *testing.T) {
 	s.alerts = nil
 	must(0, s.AddSightings(lease(addr("10.0.0.1"), "b"), lease(addr("10.0.0.2"), "b")))
 	s.wantAlerts("DHCP contradicts a server's address and was ignored: mac:b 10.0.0.1[公文]")
-	if m := s.At(county, addr("10.0.0.1")); len(m.Services) != 2 || s.LeasesIgnored() != 2 {
+	if m := s.MachineAt(county, addr("10.0.0.1")); len(m.Services) != 2 || s.LeasesIgnored() != 2 {
 		t.Errorf("%+v; %d leases were ignored", m, s.LeasesIgnored())
 	}
 }

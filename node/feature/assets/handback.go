@@ -12,8 +12,8 @@ import (
 // and marks (identifiers such as MAC addresses) never leave the site, so each machine keeps those that are known
 // locally.
 func (svc *Service) TakeBack() error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
 	known := map[string]lwwstore.Item[*asset.Machine]{}
 	if err := svc.own.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
 		known[it.Key] = it

@@ -102,7 +102,7 @@ func (s *site) wantRows(f Filter, want string) {
 	}
 	var got []string
 	for _, r := range must(s.Search(s.t.Context(), f, true)).Rows {
-		got = append(got, fmt.Sprint(r.IP, " ", r.Standing))
+		got = append(got, fmt.Sprint(r.IP, " ", r.Registration))
 	}
 	if strings.Join(got, ", ") != want {
 		s.t.Errorf("%+v: %q, want %s", f, got, want)
@@ -132,7 +132,7 @@ func TestAPortOpenedBetweenTwoScansAlarmsAndNoChangeDoesNot(t *testing.T) {
 	}
 	stop := portscantest.Greet(t, oa, 2201, "SSH-2.0-OpenSSH_8.0\r\n")
 	portscantest.Greet(t, stranger, 2202, "220 (vsFTPd 3.0.3)\r\n")
-	if r := scan(); r.State != Done || r.New != 5 || r.Excluded != 1 || s.At(county, fragile) != nil {
+	if r := scan(); r.State != Done || r.New != 5 || r.Excluded != 1 || s.MachineAt(county, fragile) != nil {
 		t.Fatalf("%+v", r)
 	}
 	s.wantAlerts("Shadow asset: 2202/tcp vsftpd 3.0.3[]")
@@ -155,7 +155,7 @@ func TestAPortOpenedBetweenTwoScansAlarmsAndNoChangeDoesNot(t *testing.T) {
 
 func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 	s, network := newSite(t, lwwstoretest.New(t, county)), portscantest.Network()
-	order := Scan{Targets: []string{network.String()}, Every: 168}
+	order := Scan{Targets: []string{network.String()}, IntervalHours: 168}
 	_, errScan := s.Scans.Save(t.Context(), order)
 	if _, err := s.Rescan(t.Context(), network.Addr().Next(),
 		""); !errors.Is(errScan, scanpermit.ErrRefused) || !errors.Is(err, scanpermit.ErrRefused) {
@@ -170,7 +170,7 @@ func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 	if r := s.finish(); r.State != Failed || len(s.alerts) != 1 || len(s.Machines(county)) > 0 {
 		t.Errorf("withdrawn: %+v, alerts %q", r, s.alerts)
 	}
-	s.cfg.KeyPeriod = func() bool { return true }
+	s.cfg.InKeyPeriod = func() bool { return true }
 	if p := must(s.Scans.List())[0]; p.Next.Sub(p.Round.Began) != day {
 		t.Errorf("a weekly scan in a key period: %+v", p)
 	}
@@ -179,7 +179,7 @@ func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 func TestOnlyRegularScansGoOnAfterARestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for every, want := range map[int]string{0: Failed, 168: Queued} {
-			s, order := newSite(t, lwwstoretest.New(t, county)), Scan{Targets: []string{"10.0.0.1"}, Every: every}
+			s, order := newSite(t, lwwstoretest.New(t, county)), Scan{Targets: []string{"10.0.0.1"}, IntervalHours: every}
 			s.authorise(scanpermit.Permit{}, addr("10.0.0.1"))
 			must(s.Scans.Save(t.Context(), order))
 			<-time.After(2 * day)
@@ -231,7 +231,7 @@ func TestFoundAndRegisteredAreOneList(t *testing.T) {
 		t.Errorf("a second entry for one machine: %v", err)
 	}
 	must(0, s.Forget(addr("10.0.0.9")))
-	s.wantRows(Filter{Only: Unseen}, "10.0.0.4 unseen, 10.0.0.1 unseen")
+	s.wantRows(Filter{Only: StatusUnseen}, "10.0.0.4 unseen, 10.0.0.1 unseen")
 }
 
 func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {

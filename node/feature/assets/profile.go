@@ -21,8 +21,8 @@ const (
 	maxProfileAlerts         = 20
 )
 
-// Acquaintance records when this site first and last saw an external address.
-type Acquaintance struct {
+// SeenPeriod records when this site first and last saw an external address.
+type SeenPeriod struct {
 	First time.Time `json:"first"`
 	// Last is updated at most once a day.
 	Last time.Time `json:"last" doc:"to the day"`
@@ -37,15 +37,15 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	if err != nil {
 		return err
 	}
-	updates := map[string]Acquaintance{}
+	updates := map[string]SeenPeriod{}
 	for key, at := range seen {
 		switch was, known := stored[key]; {
 		case !known:
-			updates[key] = Acquaintance{at, at}
+			updates[key] = SeenPeriod{at, at}
 		case at.Before(was.First):
-			updates[key] = Acquaintance{at, was.Last}
+			updates[key] = SeenPeriod{at, was.Last}
 		case at.Sub(was.Last) > day:
-			updates[key] = Acquaintance{was.First, at}
+			updates[key] = SeenPeriod{was.First, at}
 		}
 	}
 	return svc.externalAddresses.PutAll(updates)
@@ -59,7 +59,7 @@ type Profile struct {
 	Row       *Row            `json:"row,omitempty"`
 	Elsewhere []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
 	// Seen records when this site first and last saw an external address.
-	Seen Acquaintance `json:"met,omitzero" doc:"of an address outside, at this site"`
+	Seen SeenPeriod `json:"met,omitzero" doc:"of an address outside, at this site"`
 	// Alerts holds the most severe alert groups of the last day that involve the address. AlertGroups is the total
 	// number of such groups.
 	Alerts      []triage.Group `json:"alerts" doc:"the worst of the last day that name it"`
@@ -139,7 +139,7 @@ func (svc *Service) Profile(
 }
 
 func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
-	m := svc.At(site, a)
+	m := svc.MachineAt(site, a)
 	entries := []*directory.Asset{v.AssetAt(a)}
 	if m != nil {
 		entries = svc.entriesOf(site, m, v, nil)

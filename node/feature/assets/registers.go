@@ -65,7 +65,7 @@ func (ad admissions) isUnapproved(m *asset.Machine) bool {
 
 const (
 	zonesLoggedMax = 200 // changes logged per start; the rest follow at the next start
-	membersMax     = 3000
+	membersTextMax = 3000
 	zoneLogDelay   = time.Minute
 )
 
@@ -134,8 +134,8 @@ func membersOf(z zone.Zone) string {
 		members = append(members, fmt.Sprint("vni:", id))
 	}
 	text := cmp.Or(strings.Join(members, " "), "-")
-	if len(text) > membersMax {
-		return fmt.Sprintf("%s … (%d)", text[:membersMax], len(members))
+	if len(text) > membersTextMax {
+		return fmt.Sprintf("%s … (%d)", text[:membersTextMax], len(members))
 	}
 	return text
 }

@@ -98,7 +98,7 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 
 // alertScanFailed raises an alert for a failed recurring scan, whose result no user is waiting for.
 func (s *Scans) alertScanFailed(scan *Scan, cause error) {
-	if scan.Every > 0 {
+	if scan.IntervalHours > 0 {
 		s.service.cfg.Raise(&alert.Alert{
 			Detector: Detector,
 			Rule:     "scan_failed",
@@ -156,7 +156,7 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		sightings[i].Probed = scan.Ports
 		if !seen.Silent {
 			next.Answered++
-			if s.service.At(s.service.cfg.Site, seen.Addr) == nil {
+			if s.service.MachineAt(s.service.cfg.Site, seen.Addr) == nil {
 				next.New++
 			}
 		}
@@ -208,8 +208,8 @@ func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
 	}
 	s.mu.Lock()
 	now := time.Now()
-	wait := max(s.next.Sub(now), 0)
-	s.next = now.Add(wait + time.Second/time.Duration(permit.Rate))
+	wait := max(s.nextProbe.Sub(now), 0)
+	s.nextProbe = now.Add(wait + time.Second/time.Duration(permit.Rate))
 	s.mu.Unlock()
 	if !task.Sleep(ctx, wait) {
 		return ctx.Err()
@@ -230,7 +230,7 @@ func (s *Scans) probeAddresses(
 	sightings := make([]asset.Sighting, len(addrs))
 	group, ctx := errgroup.WithContext(ctx)
 	for i, a := range addrs {
-		m := s.service.At(s.service.cfg.Site, a)
+		m := s.service.MachineAt(s.service.cfg.Site, a)
 		target := portscan.Target{
 			Addr:  a,
 			Ports: ports,
@@ -264,7 +264,7 @@ func openPorts(m *asset.Machine) (ports []uint16) {
 func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports) (*asset.Machine, error) {
 	if ports == "" {
 		ports = asset.CommonPorts
-		for _, port := range slices.DeleteFunc(openPorts(svc.At(svc.cfg.Site, a)), asset.CommonPorts.Has) {
+		for _, port := range slices.DeleteFunc(openPorts(svc.MachineAt(svc.cfg.Site, a)), asset.CommonPorts.Has) {
 			ports += asset.Ports(fmt.Sprint(",", port))
 		}
 	}
@@ -281,5 +281,5 @@ func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports)
 		return nil, fmt.Errorf("%s does not answer: it is switched off, or out of this node's reach", a)
 	}
 	err = svc.AddSightings(seen...)
-	return svc.At(svc.cfg.Site, a), err
+	return svc.MachineAt(svc.cfg.Site, a), err
 }

@@ -29,10 +29,10 @@ type Scan struct {
 	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
 	// Ports defaults to "common".
 	Ports asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
-	// Every is the number of hours between rounds; 0 scans once. In a key period, a time of heightened protection, the
+	// IntervalHours is the number of hours between rounds; 0 scans once. In a key period, a time of heightened protection, the
 	// interval is a seventh of that.
-	Every int  `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
-	Nmap  bool `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
+	IntervalHours int  `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
+	Nmap          bool `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
 }
 
 // States of a round.
@@ -71,8 +71,8 @@ type Scans struct {
 	orders  *docstore.Collection[*Scan]
 	rounds  *lwwstore.Collection[Round]
 
-	mu   sync.Mutex
-	next time.Time // earliest time at which this node may send the next probe
+	mu        sync.Mutex
+	nextProbe time.Time // earliest time at which this node may send the next probe
 }
 
 func newScans(svc *Service) *Scans {
@@ -118,7 +118,7 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	for _, existing := range scans {
 		if scan.ID == "" && existing.Ports == scan.Ports && slices.Equal(existing.Targets, scan.Targets) {
 			scan.Head = existing.Head
-			scan.Every = cmp.Or(scan.Every, existing.Every)
+			scan.IntervalHours = cmp.Or(scan.IntervalHours, existing.IntervalHours)
 		}
 	}
 	scan.ID = cmp.Or(scan.ID, docstore.NewID())
@@ -161,7 +161,7 @@ func (s *Scans) List() ([]Progress, error) {
 			return nil, err
 		}
 		switch {
-		case r.ScanVersion == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
+		case r.ScanVersion == 0 && scan.IntervalHours == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
 			// backups hold orders but not rounds; old one-off scans must not run again after a restore
 			r = Round{
 				ScanVersion: scan.Version,
@@ -173,8 +173,8 @@ func (s *Scans) List() ([]Progress, error) {
 			r = Round{ScanVersion: scan.Version, State: Queued}
 		}
 		p := Progress{Scan: scan, Round: r}
-		if every := time.Duration(scan.Every) * time.Hour; every > 0 && !r.Ended.IsZero() {
-			if s.service.cfg.KeyPeriod != nil && s.service.cfg.KeyPeriod() {
+		if every := time.Duration(scan.IntervalHours) * time.Hour; every > 0 && !r.Ended.IsZero() {
+			if s.service.cfg.InKeyPeriod != nil && s.service.cfg.InKeyPeriod() {
 				every = max(every/7, time.Hour)
 			}
 			p.Next = r.Began.Add(every)

@@ -20,10 +20,10 @@ import (
 
 // Values of Row.Standing, which say whether an asset is registered and whether it was discovered.
 const (
-	Known   = "known"   // registered and found
-	Unseen  = "unseen"  // registered, and not found
-	Shadow  = "shadow"  // not registered, and offers services
-	Unknown = "unknown" // not registered, and only a client
+	StatusKnown   = "known"   // registered and found
+	StatusUnseen  = "unseen"  // registered, and not found
+	Shadow        = "shadow"  // not registered, and offers services
+	StatusUnknown = "unknown" // not registered, and only a client
 )
 
 // Filter selects rows. Empty fields match everything.
@@ -42,28 +42,28 @@ type Filter struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Weak summarizes the open vulnerabilities of a machine.
-type Weak struct {
+// VulnerabilitySummary summarizes the open vulnerabilities of a machine.
+type VulnerabilitySummary struct {
 	Count int `json:"count"`
 	Level int `json:"level" doc:"of the worst: 1 critical to 4 low"`
 }
 
 // Row is one asset.
 type Row struct {
-	Site     identity.Site `json:"site"`
-	IP       netip.Addr    `json:"ip"`
-	Standing string        `json:"standing" enum:"known,unseen,shadow,unknown"`
+	Site         identity.Site `json:"site"`
+	IP           netip.Addr    `json:"ip"`
+	Registration string        `json:"standing" enum:"known,unseen,shadow,unknown"`
 	// Unit is the name of the owning unit. For an unregistered machine, it is the unit whose network contains the
 	// address.
 	Unit    string `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
 	Overdue bool   `json:"overdue,omitempty"`
 	// Unapproved means that this site keeps a network admission register, and the machine has no valid record in it.
-	Unapproved      bool               `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
-	Asset           *directory.Asset   `json:"asset,omitempty"`
-	OtherEntries    []*directory.Asset `json:"twins,omitempty" doc:"further entries that are this machine"`
-	Machine         *asset.Machine     `json:"machine,omitempty"`
-	Vulnerabilities Weak               `json:"weak,omitzero"`
-	Attacked        bool               `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
+	Unapproved      bool                 `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
+	Asset           *directory.Asset     `json:"asset,omitempty"`
+	OtherEntries    []*directory.Asset   `json:"twins,omitempty" doc:"further entries that are this machine"`
+	Machine         *asset.Machine       `json:"machine,omitempty"`
+	Vulnerabilities VulnerabilitySummary `json:"weak,omitzero"`
+	Attacked        bool                 `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
 }
 
 // Listing is a page of rows, with statistics about all rows that match the filter.
@@ -90,7 +90,7 @@ func (svc *Service) entriesOf(
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		if t := &m.History[i]; t.What == asset.Moved {
 			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil &&
-				svc.At(site, former) == nil {
+				svc.MachineAt(site, former) == nil {
 				list = append(list, v.AssetAt(former))
 			}
 		}
@@ -99,19 +99,19 @@ func (svc *Service) entriesOf(
 }
 
 func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *directory.View, now time.Time) Row {
-	r := Row{Site: site, Machine: m, Standing: Unknown}
+	r := Row{Site: site, Machine: m, Registration: StatusUnknown}
 	if len(entries) > 0 {
 		r.Asset = entries[0]
 		r.OtherEntries = slices.Clone(entries[1:])
-		r.Standing = Known
+		r.Registration = StatusKnown
 		r.Unit = v.UnitName(r.Asset.Unit)
 		r.Overdue = r.Asset.IsOverdue(now)
 	}
 	if m == nil {
 		r.IP, _ = netip.ParseAddr(r.Asset.IP) // validated when it was registered
-		r.Standing = Unseen
+		r.Registration = StatusUnseen
 	} else if r.IP = m.Addr(); r.Asset == nil && len(m.Services) > 0 {
-		r.Standing = Shadow
+		r.Registration = Shadow
 	}
 	return r
 }
@@ -193,7 +193,7 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 			continue
 		}
 		if count, level := svc.cfg.Vulnerabilities(r.Site, a); count > 0 {
-			r.Vulnerabilities = Weak{
+			r.Vulnerabilities = VulnerabilitySummary{
 				Count: r.Vulnerabilities.Count + count,
 				Level: min(cmp.Or(r.Vulnerabilities.Level, level), level),
 			}
@@ -239,7 +239,7 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 // The keys of Listing.Counts and Listing.Groups. They are read-only.
 var (
 	selections = [...]string{
-		"all", "exposed", "targeted", "unclaimed", Shadow, Unseen, "important", "cii", "overdue", "unapproved",
+		"all", "exposed", "targeted", "unclaimed", Shadow, StatusUnseen, "important", "cii", "overdue", "unapproved",
 	}
 	groupings = [...]string{"type", "place", "system", "zone", "tag"}
 )
@@ -255,7 +255,7 @@ type rowCollector struct {
 	counts    [len(selections)]int
 	groups    [len(groupings)]map[string]int
 	best      []Row
-	last      *Row // last row of the page, once the page has overflowed
+	cutoff    *Row // last row of the page, once the page has overflowed
 }
 
 func newRowCollector(f Filter) *rowCollector {
@@ -294,8 +294,8 @@ func (c *rowCollector) add(r *Row) {
 		m.Exposed(),
 		r.isTargeted(),
 		r.Unit == "",
-		r.Standing == Shadow,
-		r.Standing == Unseen,
+		r.Registration == Shadow,
+		r.Registration == StatusUnseen,
 		a.Importance != directory.General,
 		a.CII,
 		r.Overdue,
@@ -318,7 +318,7 @@ func (c *rowCollector) add(r *Row) {
 		// values is in the order of groupings, whose last item is "tag".
 		c.groups[len(values)][tag]++
 	}
-	if c.last == nil || byUrgency(r, c.last) < 0 {
+	if c.cutoff == nil || byUrgency(r, c.cutoff) < 0 {
 		c.best = append(c.best, *r)
 		if len(c.best)/2 > paging.End(c.Offset, c.Limit) {
 			c.truncate()
@@ -367,7 +367,7 @@ func (r *Row) urgency() int {
 		return r.Vulnerabilities.Level - noVulnerabilities
 	case r.Vulnerabilities.Count > 0:
 		return r.Vulnerabilities.Level
-	case r.Standing == Unknown: // ranked last: there are thousands of desktops
+	case r.Registration == StatusUnknown: // ranked last: there are thousands of desktops
 		return noVulnerabilities + 1
 	}
 	return noVulnerabilities
@@ -380,7 +380,7 @@ func byUrgency(a, b *Row) int {
 func (c *rowCollector) truncate() {
 	slices.SortFunc(c.best, func(a, b Row) int { return byUrgency(&a, &b) })
 	if end := paging.End(c.Offset, c.Limit); len(c.best) > end {
-		c.best, c.last = c.best[:end], new(c.best[end-1])
+		c.best, c.cutoff = c.best[:end], new(c.best[end-1])
 	}
 }
 

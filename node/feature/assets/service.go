@@ -55,9 +55,9 @@ type Config struct {
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
 	// These may be nil.
-	Survey          vuln.Intake
-	KeyPeriod       func() bool
-	System          func(netip.Addr) string // the monitored business system at an address, registered or not
+	SubmitSurvey    vuln.Intake
+	InKeyPeriod     func() bool
+	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
 	Registers       RecordStore
 }
@@ -73,13 +73,13 @@ type Service struct {
 	// the machines of the sites below.
 	own               *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
-	externalAddresses *lwwstore.Collection[Acquaintance]
+	externalAddresses *lwwstore.Collection[SeenPeriod]
 	load              func() error
 	refused           atomic.Uint64
 	refusedUDP        atomic.Uint64 // the part of refused that is UDP-only
-	ignored           atomic.Uint64
+	leasesIgnored     atomic.Uint64
 
-	writing      sync.Mutex // held from evaluating sightings until they are stored
+	writeMu      sync.Mutex // held from evaluating sightings until they are stored
 	changeAlerts alertLimiter
 	leaseAlerts  alertLimiter
 
@@ -106,7 +106,7 @@ func New(cfg Config) *Service {
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
 			TTL:              machineRetention,
 		}),
-		externalAddresses: lwwstore.NewCollection[Acquaintance](cfg.Observations, lwwstore.Options{
+		externalAddresses: lwwstore.NewCollection[SeenPeriod](cfg.Observations, lwwstore.Options{
 			Name:             "outsiders",
 			MaxKeysPerOrigin: 2 * externalAddressesMax,
 			TTL:              externalAddressRetention,
@@ -156,8 +156,8 @@ func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
 	return list
 }
 
-// At returns the machine with an address; nil when none was found.
-func (svc *Service) At(site identity.Site, a netip.Addr) (m *asset.Machine) {
+// MachineAt returns the machine with an address; nil when none was found.
+func (svc *Service) MachineAt(site identity.Site, a netip.Addr) (m *asset.Machine) {
 	svc.read(site, func(index *asset.Index) { m = index.At(a) })
 	return m
 }
@@ -176,8 +176,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
 	}
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
 	var changes []change
 	var conflicts []leaseConflict
 	var fullErr error
@@ -247,12 +247,12 @@ func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr
 		s.Covered = append(s.Covered, vuln.Host{Address: a.String()})
 		s.Products = append(s.Products, products(m)...)
 	}
-	if len(covered) == 0 || svc.cfg.Survey == nil {
+	if len(covered) == 0 || svc.cfg.SubmitSurvey == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	return svc.cfg.Survey(ctx, s)
+	return svc.cfg.SubmitSurvey(ctx, s)
 }
 
 func products(m *asset.Machine) (list []vuln.Product) {
@@ -276,9 +276,9 @@ func products(m *asset.Machine) (list []vuln.Product) {
 
 // Forget removes a machine of this site until it is found again.
 func (svc *Service) Forget(a netip.Addr) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
-	m := svc.At(svc.cfg.Site, a)
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
+	m := svc.MachineAt(svc.cfg.Site, a)
 	if m == nil {
 		return fmt.Errorf("%w: a machine at %s", docstore.ErrUnknown, a)
 	}

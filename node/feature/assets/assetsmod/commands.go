@@ -203,10 +203,10 @@ another round of the same scan.
 			wait := f.Bool("wait", false, "until the round has ended")
 			return func(ctx context.Context, c *api.Client) error {
 				scan, err := SaveScan(ctx, c, assets.Scan{
-					Targets: f.Args,
-					Ports:   asset.Ports(*ports),
-					Every:   *every,
-					Nmap:    *nmap,
+					Targets:       f.Args,
+					Ports:         asset.Ports(*ports),
+					IntervalHours: *every,
+					Nmap:          *nmap,
 				})
 				if err != nil {
 					return err

@@ -98,10 +98,10 @@ func (m *Module) open(h *module.Host) error {
 		SightingsMax:         m.Limits.Value(limits.PendingSightings),
 		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
 		Raise:                m.Alerts.Raise,
-		System:               m.Hooks.SystemAt,
+		SystemAt:             m.Hooks.SystemAt,
 		Record:               m.events.Journal.Offer,
-		Survey:               m.Hooks.Survey,
-		KeyPeriod:            m.Hooks.KeyPeriod,
+		SubmitSurvey:         m.Hooks.Survey,
+		InKeyPeriod:          m.Hooks.KeyPeriod,
 		Vulnerabilities:      m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)

@@ -67,7 +67,7 @@ func (te Text) List(l assets.Listing) string {
 			return []any{
 				r.Site,
 				r.IP,
-				command.Word(r.Standing),
+				command.Word(r.Registration),
 				cmp.Or(a.Name, cmp.Or(m.Names...)),
 				r.Unit,
 				level(r.Vulnerabilities.Level),
@@ -76,7 +76,7 @@ func (te Text) List(l assets.Listing) string {
 			}
 		}) +
 		te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total,
-			l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
+			l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.StatusUnseen])
 }
 
 // Address is the profile of an address with the results of its searches.
@@ -147,7 +147,7 @@ func (te Text) Address(address Address) (out string) {
 
 func (te Text) internalAsset(r *assets.Row) string {
 	a, m := entryAndMachine(r)
-	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Standing)) + te.Facts(
+	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Registration)) + te.Facts(
 		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit,
 		"importance", a.Importance,
 		"addresses", formatList(m.Addresses), "called", formatList(m.Names), "runs", m.OS,

@@ -15,7 +15,7 @@ import (
 // MachineIndex gives access to the discovered machines.
 type MachineIndex interface {
 	Machines(identity.Site) []*asset.Machine
-	At(identity.Site, netip.Addr) *asset.Machine
+	MachineAt(identity.Site, netip.Addr) *asset.Machine
 }
 
 // Context gives access to the assets of a site and of the sites below it.
@@ -59,7 +59,7 @@ type Asset struct {
 func (v View) At(site identity.Site, addr netip.Addr) Asset {
 	a := Asset{Addr: addr, directory: v.directories[site]}
 	if v.found != nil && addr.IsValid() {
-		a.Machine = v.found.At(site, addr)
+		a.Machine = v.found.MachineAt(site, addr)
 	}
 	// Use the entry at addr, or else at any other address of the machine. Without an entry, the asset is listed under
 	// the machine's main address.

@@ -29,8 +29,8 @@ const county = "440106"
 
 type found map[netip.Addr]*asset.Machine
 
-func (f found) At(_ identity.Site, a netip.Addr) *asset.Machine { return f[a] }
-func (f found) Machines(identity.Site) []*asset.Machine         { return slices.Collect(maps.Values(f)) }
+func (f found) MachineAt(_ identity.Site, a netip.Addr) *asset.Machine { return f[a] }
+func (f found) Machines(identity.Site) []*asset.Machine                { return slices.Collect(maps.Values(f)) }
 
 func (f found) add(host string, services ...asset.OpenPort) {
 	a := netip.MustParseAddr(host)
