@@ -21,7 +21,8 @@ const Detector = "asset"
 // recorded as an event.
 const maxAlertsPerHour = 100
 
-// change is the effect of one sighting.
+// change is the effect of one sighting, which is one source's observation of an address. It holds the machine before
+// and after, and the individual changes (asset.Turn), whose What field gives their kind.
 type change struct {
 	asset.Effect
 	source string
@@ -73,7 +74,9 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 		}
 		for _, t := range c.reportedTurns(entry != nil) {
 			batch.Add(eventOf(c, t, entry))
-			// At a site without a directory, every server would be a shadow asset.
+			// A shadow asset raises an alert unless the site has no directory, where every server would be one, or it
+			// was seen in traffic during the learning period. A change to a registered asset raises an alert if its
+			// kind has a level.
 			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) ||
 				entry != nil && changeKinds[t.What].level != 0 {
 				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)
@@ -109,6 +112,7 @@ func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 		}
 		turns = append(turns, t)
 	}
+	// An unregistered machine becomes a shadow asset when it offers its first service.
 	if !registered && len(c.After.Services) > 0 && (c.Before == nil || len(c.Before.Services) == 0) {
 		first := c.After.Services[0]
 		turns = append(turns, asset.Turn{At: c.After.Last, What: Shadow, Port: first.Name(), To: first.Software()})
@@ -180,6 +184,8 @@ type alertLimiter struct {
 	shadows, changes int
 }
 
+// raise passes a on while its count is within the hourly limit. The first alert over the limit is replaced by one that
+// says so.
 func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
 	if time.Since(l.windowStart) > time.Hour {
 		*l = alertLimiter{windowStart: time.Now()}

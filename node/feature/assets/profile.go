@@ -132,6 +132,7 @@ func (svc *Service) Profile(
 	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool {
 		return g.Source != a.String() && g.Target != a.String()
 	})
+	// Level 1 is the most severe.
 	slices.SortStableFunc(groups, func(x, y triage.Group) int { return cmp.Compare(x.Level, y.Level) })
 	p.Alerts = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...)
 	p.AlertGroups = len(groups)

@@ -17,7 +17,8 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// RecordStore gives access to the registers of the emergency plan.
+// RecordStore gives access to the registers of the emergency plan, which are tables of records such as network
+// admissions and zone changes.
 type RecordStore interface {
 	KeyedRecords(ctx context.Context, id string) ([]cases.Record, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
@@ -122,6 +123,8 @@ func (svc *Service) logZones(ctx context.Context) error {
 	return nil
 }
 
+// membersOf lists a zone's networks, VLANs and VNIs as text. A list that is too long is cut, and followed by the number
+// of members.
 func membersOf(z zone.Zone) string {
 	var members []string
 	for _, p := range slices.Concat(z.Networks, z.Anywhere) {

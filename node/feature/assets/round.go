@@ -36,6 +36,7 @@ func (s *Scans) run(ctx context.Context) {
 		list, err := s.List()
 		busy := false
 		for _, p := range list {
+			// A recurring scan that is due starts a new round.
 			if !p.Next.IsZero() && !p.Next.After(time.Now()) {
 				p.Round = Round{ScanVersion: p.Scan.Version, State: Queued}
 			}
@@ -153,6 +154,7 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		return err
 	}
 	for i, seen := range sightings {
+		// A sighting is Silent if nothing answered.
 		sightings[i].Probed = scan.Ports
 		if !seen.Silent {
 			next.Answered++

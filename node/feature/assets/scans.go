@@ -29,8 +29,8 @@ type Scan struct {
 	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
 	// Ports defaults to "common".
 	Ports asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
-	// IntervalHours is the number of hours between rounds; 0 scans once. In a key period, a time of heightened protection, the
-	// interval is a seventh of that.
+	// IntervalHours is the number of hours between rounds; 0 scans once. In a key period, a time of heightened
+	// protection, the interval is a seventh of that.
 	IntervalHours int  `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
 	Nmap          bool `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
 }
@@ -95,6 +95,7 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)
 		}
 		for a := p.Addr(); p.Contains(a); a = a.Next() {
+			// The first and last address are skipped, except in IPv6 and in /31 and /32 networks.
 			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || hostBits < 2 {
 				list = append(list, a)
 			}
@@ -126,6 +127,7 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	if _, err := scan.addresses(); err != nil || errPorts != nil {
 		return nil, docstore.Invalidf("%v", cmp.Or(err, errPorts))
 	}
+	// A target that is authorised only at other hours is accepted. Its round waits for them.
 	for _, target := range scan.Targets {
 		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target,
 			time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {

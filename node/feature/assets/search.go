@@ -18,7 +18,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Values of Row.Standing, which say whether an asset is registered and whether it was discovered.
+// Values of Row.Registration, which say whether an asset is registered and whether it was discovered.
 const (
 	StatusKnown   = "known"   // registered and found
 	StatusUnseen  = "unseen"  // registered, and not found
@@ -31,6 +31,8 @@ type Filter struct {
 	Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text  string       `query:"q" maxLength:"256" doc:"words that must all occur: in the entry, addresses, names, ports (22/tcp) or software"`
 
+	// Only selects one category. "targeted" assets have both a vulnerability and open alerts, "unclaimed" ones belong
+	// to no unit or are not registered, and "cii" means critical information infrastructure.
 	Only string `query:"only" enum:"exposed,targeted,unclaimed,shadow,unseen,important,cii,overdue,unapproved" doc:"targeted: has a weakness and open alerts; unclaimed: of no unit, or not registered"`
 
 	Type   string `query:"type" maxLength:"64"`
@@ -88,6 +90,7 @@ func (svc *Service) entriesOf(
 	}
 	// Otherwise use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
+		// What is the kind of a change in the machine's history.
 		if t := &m.History[i]; t.What == asset.Moved {
 			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil &&
 				svc.MachineAt(site, former) == nil {
@@ -171,6 +174,7 @@ func (svc *Service) attackedAddresses(
 	all := map[identity.Site]map[netip.Addr]bool{}
 	for _, g := range found.Groups {
 		_, victim := g.Parties()
+		// An alert counts only if it has a source and its victim is an IP address.
 		if a, err := netip.ParseAddr(victim); err == nil && g.Source != "" {
 			if all[g.Origin] == nil {
 				all[g.Origin] = map[netip.Addr]bool{}
@@ -332,6 +336,7 @@ func (c *rowCollector) appendText(texts ...string) {
 	}
 }
 
+// matchesWords reports whether every search word occurs in the row's text, ignoring case.
 func (c *rowCollector) matchesWords(r *Row) bool {
 	c.text = c.text[:0]
 	if a := r.Asset; a != nil {
@@ -344,6 +349,7 @@ func (c *rowCollector) matchesWords(r *Row) bool {
 	if m := r.Machine; m != nil {
 		c.appendText(m.OS)
 		c.appendText(m.Names...)
+		// Marks are unique identifiers, such as a MAC address or a cloud instance ID.
 		c.appendText(m.Marks...)
 		for _, a := range m.Addresses {
 			c.text = append(a.AppendTo(c.text), ' ')
@@ -377,6 +383,7 @@ func byUrgency(a, b *Row) int {
 	return cmp.Or(a.urgency()-b.urgency(), strings.Compare(string(a.Site), string(b.Site)), a.IP.Compare(b.IP))
 }
 
+// truncate sorts the kept rows and drops those beyond the requested page.
 func (c *rowCollector) truncate() {
 	slices.SortFunc(c.best, func(a, b Row) int { return byUrgency(&a, &b) })
 	if end := paging.End(c.Offset, c.Limit); len(c.best) > end {

@@ -54,7 +54,8 @@ type Config struct {
 	Record func(*event.Batch) bool // stores events; it counts those that it drops
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
-	// These may be nil.
+	// These may be nil. SubmitSurvey passes discovered software on for vulnerability matching. InKeyPeriod reports
+	// whether the site is in a period of heightened protection.
 	SubmitSurvey    vuln.Intake
 	InKeyPeriod     func() bool
 	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
@@ -136,6 +137,7 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 		switch keyAddr, _ := netip.ParseAddr(it.Key); {
 		case it.Deleted:
 			svc.sites[it.Origin].Remove(keyAddr)
+		// Reject a record that exceeds the limits for local ones, or is stored under another address.
 		case !it.Value.Sound() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
@@ -189,6 +191,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 		if s.At.IsZero() || s.At.After(now) {
 			s.At = now
 		}
+		// See applies the sighting to the index. Contested is the server in whose favour a DHCP lease was ignored, Full
+		// means that the index is at its limit, and After is nil if nothing changed.
 		switch effect := svc.sites[svc.cfg.Site].See(s); {
 		case effect.Contested != nil:
 			conflicts = append(conflicts, leaseConflict{effect.Contested, s})
@@ -216,6 +220,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 		svc.matchVulnerabilities(changes, writes))
 }
 
+// store writes machines to both collections. A nil machine is deleted.
 func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
 	own := map[string]*asset.Machine{}
 	replicated := map[string]*asset.Machine{}
@@ -239,6 +244,8 @@ func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr
 	for _, c := range changes {
 		a := c.After.Addr()
 		m := writes[a]
+		// Skip a machine that was deleted, is offline or is already included. Also skip one whose software is
+		// unchanged, unless a scan has seen it.
 		if m == nil || m.Offline || covered[a] ||
 			c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
 			continue
