@@ -153,6 +153,7 @@ rate is probes per second.
 			purposes := f.String("for", scanpermit.Inventory, "purposes")
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
+				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
 				last, err := time.ParseInLocation(time.DateOnly,
 					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
 				if err != nil {
@@ -222,6 +223,7 @@ another round of the same scan.
 		})
 }
 
+// followScan returns the progress of a scan. With wait, it shows the progress until the round has ended.
 func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wait bool) (assets.Progress, error) {
 	progress := e.Progress()
 	defer progress.Done()

@@ -66,6 +66,7 @@ func New(
 		triage:    triage,
 		cases:     cases,
 	}
+	// The policy module gets the registered assets and the networks of units from this module.
 	policy.Hooks.Registered = m.registered
 	return m
 }
