@@ -72,9 +72,9 @@ func assetShowCommand() command.Command {
 						Limit: 20,
 					})
 					if err != nil {
-						page.Missing = err.Error()
+						page.IncompleteReason = err.Error()
 					} else if !found.Complete {
-						page.Missing = "not every event store has answered"
+						page.IncompleteReason = "not every event store has answered"
 					}
 					return found
 				}

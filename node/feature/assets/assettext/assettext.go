@@ -47,7 +47,7 @@ func FormatTime(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
-func level(n int) command.Word {
+func severityWord(n int) command.Word {
 	return [...]command.Word{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
 }
 
@@ -70,7 +70,7 @@ func (te Text) List(l assets.Listing) string {
 				command.Word(r.Registration),
 				cmp.Or(a.Name, cmp.Or(m.Names...)),
 				r.Unit,
-				level(r.Vulnerabilities.Level),
+				severityWord(r.Vulnerabilities.Level),
 				FormatTime(m.Last),
 				strings.Join(services, ", "),
 			}
@@ -82,13 +82,13 @@ func (te Text) List(l assets.Listing) string {
 // Address is the profile of an address with the results of its searches.
 type Address struct {
 	assets.Profile
-	Logins  []api.Event      `json:"logins"`
-	Peers   []api.ValueCount `json:"peers"`
-	Missing string           `json:"missing,omitempty"` // why Logins and Peers may be incomplete
+	Logins           []api.Event      `json:"logins"`
+	Peers            []api.ValueCount `json:"peers"`
+	IncompleteReason string           `json:"missing,omitempty"` // why Logins and Peers may be incomplete
 }
 
-// Facts formats pairs of names and values, one per line, and omits empty values.
-func (te Text) Facts(namesAndValues ...string) (out string) {
+// Fields formats pairs of names and values, one per line, and omits empty values.
+func (te Text) Fields(namesAndValues ...string) (out string) {
 	for i := 0; i < len(namesAndValues); i += 2 {
 		if value := strings.TrimSpace(namesAndValues[i+1]); value != "" && value != "-" {
 			out += terminal.Pad(te.T(namesAndValues[i]), 12) + terminal.Clean(value) + "\n"
@@ -112,16 +112,16 @@ func formatList(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 func (te Text) Address(address Address) (out string) {
 	switch {
 	case address.Row != nil:
-		out = te.internalAsset(address.Row) + te.Facts("also at", formatList(address.Elsewhere))
+		out = te.internalAsset(address.Row) + te.Fields("also at", formatList(address.Elsewhere))
 	case address.Inside:
 		out = te.Sprintf("%s is inside, and neither registered nor found\n", address.IP)
 	default:
-		out = te.Sprintf("%s is outside\n", address.IP) + te.Facts("first seen", FormatTime(address.Seen.First))
+		out = te.Sprintf("%s is outside\n", address.IP) + te.Fields("first seen", FormatTime(address.Seen.First))
 	}
 	out += te.Sprintf("\nAlerts of the last day: %d\n", address.AlertGroups) +
 		Table(te, address.Alerts, []string{"last", "level", "count", "source", "target", "message…"},
 			func(g triage.Group) []any {
-				return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
+				return []any{FormatTime(g.Last), severityWord(g.Level), g.Count, g.Source, g.Target, g.Msg}
 			})
 	at := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // an invalid time is shown as "-"
@@ -142,12 +142,12 @@ func (te Text) Address(address Address) (out string) {
 		Table(te, address.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any {
 			return []any{v.Value, v.Count}
 		}) +
-		te.Facts("incomplete", te.Message(address.Missing))
+		te.Fields("incomplete", te.Message(address.IncompleteReason))
 }
 
 func (te Text) internalAsset(r *assets.Row) string {
 	a, m := entryAndMachine(r)
-	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Registration)) + te.Facts(
+	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Registration)) + te.Fields(
 		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit,
 		"importance", a.Importance,
 		"addresses", formatList(m.Addresses), "called", formatList(m.Names), "runs", m.OS,
@@ -156,8 +156,8 @@ func (te Text) internalAsset(r *assets.Row) string {
 		"scanned", FormatTime(m.Scanned),
 	)
 	if r.Vulnerabilities.Count > 0 {
-		out += te.Facts("weaknesses",
-			te.Sprintf("%d, the worst %s", r.Vulnerabilities.Count, level(r.Vulnerabilities.Level)))
+		out += te.Fields("weaknesses",
+			te.Sprintf("%d, the worst %s", r.Vulnerabilities.Count, severityWord(r.Vulnerabilities.Level)))
 	}
 	out += te.T("\nServices\n") +
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},

@@ -141,5 +141,5 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 		assettext.Table(text, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
 			return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes}
 		}) +
-		text.Facts("trouble", p.ZoneError)
+		text.Fields("trouble", p.ZoneError)
 }
