@@ -147,6 +147,8 @@ func (te Text) Address(address Address) (out string) {
 
 func (te Text) internalAsset(r *assets.Row) string {
 	a, m := entryAndMachine(r)
+	// A machine's Marks are unique identifiers such as MAC addresses, and its Prints are client fingerprints such as
+	// JA3.
 	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Registration)) + te.Fields(
 		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit,
 		"importance", a.Importance,
@@ -174,6 +176,7 @@ func (te Text) internalAsset(r *assets.Row) string {
 					serves,
 				}
 			})
+	// An asset.Turn is one change in the machine's history, and What is its kind.
 	return out + te.T("\nHistory\n") +
 		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any {
 			return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To}
