@@ -23,7 +23,7 @@ type Context struct {
 	Site        identity.Site
 	Tree        *topology.Lineage // if nil, the hierarchy follows from the site codes
 	Directories func() (map[identity.Site]*directory.View, error)
-	Found       MachineIndex // nil if no machines were discovered
+	Discovered  MachineIndex // nil if no machines were discovered
 }
 
 // Covers reports whether a site is within a scope. A scope is a site code, which includes the sites below it unless it
@@ -37,13 +37,13 @@ func (c *Context) Covers(scope string, site identity.Site) bool {
 // View is a snapshot of the directories, used while answering one query.
 type View struct {
 	directories map[identity.Site]*directory.View
-	found       MachineIndex
+	discovered  MachineIndex
 }
 
 // View reads the directories.
 func (c *Context) View() (View, error) {
 	directories, err := c.Directories()
-	return View{directories, c.Found}, err
+	return View{directories, c.Discovered}, err
 }
 
 // Asset is the directory entry and the discovered machine at an address. Either may be nil.
@@ -58,19 +58,19 @@ type Asset struct {
 // At finds an asset by any of its addresses.
 func (v View) At(site identity.Site, addr netip.Addr) Asset {
 	a := Asset{Addr: addr, directory: v.directories[site]}
-	if v.found != nil && addr.IsValid() {
-		a.Machine = v.found.MachineAt(site, addr)
+	if v.discovered != nil && addr.IsValid() {
+		a.Machine = v.discovered.MachineAt(site, addr)
 	}
 	// Use the entry at addr, or else at any other address of the machine. Without an entry, the asset is listed under
 	// the machine's main address.
-	if !a.registeredAt(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.registeredAt) {
+	if !a.lookUpEntry(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.lookUpEntry) {
 		a.Addr = a.Machine.Addr()
 	}
 	return a
 }
 
-// registeredAt sets a.Addr to addr and a.Entry to the directory entry there, and reports whether there is one.
-func (a *Asset) registeredAt(addr netip.Addr) bool {
+// lookUpEntry sets a.Addr to addr and a.Entry to the directory entry there, and reports whether there is one.
+func (a *Asset) lookUpEntry(addr netip.Addr) bool {
 	if a.directory != nil {
 		a.Addr, a.Entry = addr, a.directory.AssetAt(addr)
 	}
@@ -88,10 +88,10 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 				}
 			}
 		}
-		if v.found == nil {
+		if v.discovered == nil {
 			return
 		}
-		for _, m := range v.found.Machines(site) {
+		for _, m := range v.discovered.Machines(site) {
 			if a := v.At(site, m.Addr()); a.Entry == nil && len(m.Services) > 0 && !m.Offline && !yield(a) {
 				return
 			}

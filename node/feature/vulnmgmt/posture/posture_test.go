@@ -46,7 +46,7 @@ type site struct {
 
 func newSite(t testing.TB, code identity.Site) *site {
 	s, cfg := &site{t: t, found: found{}}, vulnmgmttest.Config(t, code)
-	cfg.Found = s.found
+	cfg.Discovered = s.found
 	s.Service = New(Config{
 		Context:         cfg.Context,
 		Name:            "天河区",

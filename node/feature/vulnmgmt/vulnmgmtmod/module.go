@@ -82,7 +82,7 @@ func (m *Module) open(h *module.Host) error {
 		Site:        m.Site,
 		Tree:        &m.Lineage,
 		Directories: m.dispatch.Service.Directory.Views,
-		Found:       m.assets.Service,
+		Discovered:  m.assets.Service,
 	}
 	docs := m.Documents()
 	log := m.Log.With("part", "risk")
