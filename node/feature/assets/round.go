@@ -234,10 +234,10 @@ func (s *Scans) probeAddresses(
 	for i, a := range addrs {
 		m := s.service.MachineAt(s.service.cfg.Site, a)
 		target := portscan.Target{
-			Addr:  a,
-			Ports: ports,
-			Brief: brief && m == nil && view.AssetAt(a) == nil,
-			Known: openPorts(m),
+			Addr:      a,
+			Ports:     ports,
+			Brief:     brief && m == nil && view.AssetAt(a) == nil,
+			KnownOpen: openPorts(m),
 		}
 		group.Go(func() error {
 			return task.Catch(func() (err error) {

@@ -33,10 +33,10 @@ type Prober struct {
 
 // Target describes the scan of one address.
 type Target struct {
-	Addr  netip.Addr
-	Ports []uint16
-	Known []uint16 // ports that were open before; retried, so that a lost packet does not mark them closed
-	Brief bool     // give up if neither the echo request nor the most common ports get an answer
+	Addr      netip.Addr
+	Ports     []uint16
+	KnownOpen []uint16 // ports that were open before; retried, so that a lost packet does not mark them closed
+	Brief     bool     // give up if neither the echo request nor the most common ports get an answer
 }
 
 // portStates maps each port that has answered to whether it is open.
@@ -54,21 +54,21 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 			return s, err
 		}
 	}
-	got, err := p.scanPorts(ctx, target.Addr, target.Ports)
+	portsSeen, err := p.scanPorts(ctx, target.Addr, target.Ports)
 	if err != nil {
 		return s, err
 	}
-	unconfirmed := slices.DeleteFunc(got.unanswered(target.Known), func(port uint16) bool {
+	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), func(port uint16) bool {
 		return !slices.Contains(target.Ports, port)
 	})
 	more, err := p.connectScan(ctx, target.Addr, unconfirmed)
 	if err != nil {
 		return s, err
 	}
-	maps.Copy(got, more)
-	s.Silent = !alive && len(got) == 0
-	for _, port := range slices.Sorted(maps.Keys(got)) {
-		if !got[port] || len(s.Services) == asset.ServicesMax {
+	maps.Copy(portsSeen, more)
+	s.Silent = !alive && len(portsSeen) == 0
+	for _, port := range slices.Sorted(maps.Keys(portsSeen)) {
+		if !portsSeen[port] || len(s.Services) == asset.ServicesMax {
 			continue
 		}
 		result, err := p.grabBanner(ctx, netip.AddrPortFrom(target.Addr, port))
