@@ -84,6 +84,7 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 		return nil, fmt.Errorf("read what nmap found: %w", err)
 	}
 	for _, h := range run.Hosts {
+		// Silent means that nothing answered.
 		s := asset.Sighting{Source: asset.Scan, Silent: true}
 		for _, a := range h.Addresses {
 			if addr, err := netip.ParseAddr(a.Addr); err == nil {

@@ -130,6 +130,7 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	pending := slices.Sorted(slices.Values(ports))
 	defer listen(conn, func(b []byte) {
 		var in layers.TCP
+		// Ignore every packet that does not acknowledge one of our SYNs.
 		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != srcPort || !in.ACK ||
 			in.Ack != sequence+1 {
 			return

@@ -58,6 +58,7 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 	if err != nil {
 		return s, err
 	}
+	// Scanned ports that were open before and gave no answer are tried again with ordinary connections.
 	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), func(port uint16) bool {
 		return !slices.Contains(target.Ports, port)
 	})
