@@ -26,9 +26,9 @@ const (
 // zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC, whose zone is named
 // tenant/vpc. View is the kind of traffic: boundary, in-vpc, inter-vpc or management.
 type zonePair struct {
-	From string `json:"from,omitempty"`
-	To   string `json:"to,omitempty"`
-	View string `json:"view"`
+	From        string `json:"from,omitempty"`
+	To          string `json:"to,omitempty"`
+	TrafficKind string `json:"view"`
 }
 
 // Volume is an amount of traffic.
@@ -68,7 +68,7 @@ func (m *meter) countFlow(e *event.Event) {
 	if e.Kind != event.KindFlow {
 		return
 	}
-	var from, to, view []byte
+	var from, to, trafficKind []byte
 	flow := Volume{Flows: 1}
 	for _, f := range e.Fields() {
 		switch f.Name() {
@@ -77,7 +77,7 @@ func (m *meter) countFlow(e *event.Event) {
 		case event.ObserverEgressZone:
 			to = e.Raw(&f)
 		case event.ZoneClass:
-			view = e.Raw(&f)
+			trafficKind = e.Raw(&f)
 		case event.SourceBytes, event.DestinationBytes:
 			flow.Bytes += f.Number()
 		}
@@ -87,13 +87,13 @@ func (m *meter) countFlow(e *event.Event) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch sum := m.volumes[zonePair{string(from), string(to), string(view)}]; {
+	switch sum := m.volumes[zonePair{string(from), string(to), string(trafficKind)}]; {
 	case sum != nil:
 		sum.add(flow)
 	case len(m.volumes) == zonePairsMax:
 		m.truncated = true
 	default:
-		m.volumes[zonePair{string(from), string(to), string(view)}] = new(flow)
+		m.volumes[zonePair{string(from), string(to), string(trafficKind)}] = new(flow)
 		notify(m.wake)
 	}
 }
@@ -194,7 +194,7 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 		t.Origin,
 		t.At.Unix() / 3600,
 	}
-	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.View) > 256 {
+	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.TrafficKind) > 256 {
 		return
 	}
 	c := tc.buckets[k]

@@ -40,7 +40,7 @@ type feed[T any] struct {
 
 // poll passes the feed's new items to handle, even if only some pages could be read. It advances past a window only
 // when the whole window has been handled.
-func (f feed[T]) poll(ctx context.Context, r *reader) error {
+func (f feed[T]) poll(ctx context.Context, r *tenantSyncer) error {
 	key := r.tenant.ID + "/" + f.name
 	cursor, _, err := r.cursors.Get(r.cfg.Site, key)
 	if err != nil {

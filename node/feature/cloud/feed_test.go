@@ -60,7 +60,7 @@ func atEachCloud(t *testing.T, test func(*testing.T, *site, *providertest.Server
 
 func (s *site) wantActs(n int, trouble string) {
 	s.t.Helper()
-	r := must(s.Connections())[0].Reading
+	r := must(s.Tenants())[0].Reading
 	if got := r.Errors["logs"]; r.AuditEvents != n || !strings.Contains(got, trouble) ||
 		trouble == "" && len(r.Errors) > 0 {
 		s.t.Fatalf("%d acts and the errors %v, want %d and %q", r.AuditEvents, r.Errors, n, trouble)
@@ -143,7 +143,7 @@ func TestHuaweisLoginsComeFromTheCentralRegion(t *testing.T) {
 			s.enter("portal", Tenant{Access: access})
 			s.wantActs(1, "logins and changes of rights in cn-north-4")
 
-			changed := must(s.Connections())[0].Tenant
+			changed := must(s.Tenants())[0].Tenant
 			changed.CentralRegion, changed.CentralProject = central[0], central[1]
 			s.enter("portal", changed)
 			s.again("portal")
@@ -161,7 +161,7 @@ func TestHuaweisLoginsComeFromTheCentralRegion(t *testing.T) {
 func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 	s := newSite(t)
 	for seed := range uint64(20) {
-		random, r := rand.New(rand.NewPCG(seed, 0)), &reader{
+		random, r := rand.New(rand.NewPCG(seed, 0)), &tenantSyncer{
 			Service: s.Service,
 			tenant:  &Tenant{},
 			now:     s.now.Truncate(time.Second),
@@ -212,7 +212,7 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 
 func TestMoreThanAPollHoldsIsReadInTheNext(t *testing.T) {
 	s, taken := newSite(t), 0
-	r := &reader{Service: s.Service, tenant: &Tenant{}, now: s.now}
+	r := &tenantSyncer{Service: s.Service, tenant: &Tenant{}, now: s.now}
 	all := writes("alibaba", 15_000, s.now.Add(maxCatchUpWindow))
 	f := feed[provider.AuditEvent]{
 		lag:    auditLag,

@@ -37,11 +37,11 @@ type vpcSummary struct {
 	Public    int `json:"public"`
 }
 
-func (r *reader) summarizeTenant() tenantSummary {
-	summary := tenantSummary{Name: r.tenant.Name, Platform: r.tenant.Platform, SyncFailed: r.reading.Failures > 0}
-	for _, v := range r.mergeVPCs(r.tenant) {
+func (s *tenantSyncer) summarizeTenant() tenantSummary {
+	summary := tenantSummary{Name: s.tenant.Name, Platform: s.tenant.Platform, SyncFailed: s.status.Failures > 0}
+	for _, v := range s.mergeVPCs(s.tenant) {
 		vpc := vpcSummary{VPC: v}
-		for _, in := range r.Instances {
+		for _, in := range s.Instances {
 			if in.VPC == v.ID {
 				vpc.Instances = vpc.Instances + 1
 				vpc.Public = vpc.Public + min(len(in.Public), 1)
@@ -49,12 +49,12 @@ func (r *reader) summarizeTenant() tenantSummary {
 		}
 		summary.VPCs = append(summary.VPCs, vpc)
 	}
-	if r.tenant.Provider != "" {
+	if s.tenant.Provider != "" {
 		return summary
 	}
-	for _, m := range r.cfg.KnownMachines() { // without an API, the tenant's machines are those seen in traffic
+	for _, m := range s.cfg.KnownMachines() { // without an API, the tenant's machines are those seen in traffic
 		tenant, vpc, _ := strings.Cut(m.Zone, "/")
-		if tenant != r.tenant.ID {
+		if tenant != s.tenant.ID {
 			continue
 		}
 		if i := slices.IndexFunc(summary.VPCs, func(c vpcSummary) bool { return c.ID == vpc }); i >= 0 {
@@ -152,7 +152,7 @@ type postureBuilder struct {
 // posture builds the posture of the tenants that f selects and include accepts. include gets this site's tenant with
 // the same ID, which may be nil for another site's tenant.
 func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
-	s := &postureBuilder{
+	builder := &postureBuilder{
 		Posture: Posture{
 			Platforms: []*Stats{},
 			Tenants:   []*Stats{},
@@ -165,36 +165,36 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Stats{}, interVPC: map[*Stats]bool{},
 	}
 	for _, k := range []zone.Kind{zone.Boundary, zone.InVPC, zone.InterVPC, zone.Management} {
-		s.Views = append(s.Views, &Stats{Key: k.String()})
+		builder.Views = append(builder.Views, &Stats{Key: k.String()})
 	}
 	for i := range time.Duration(postureHours) {
-		s.Hours = append(s.Hours, triage.Bar{At: s.since.Add(i * time.Hour)})
+		builder.Hours = append(builder.Hours, triage.Bar{At: builder.since.Add(i * time.Hour)})
 	}
 	own, err := svc.tenants.All()
-	top, alone := f.Scope.Site()
+	top, siteOnly := f.Scope.Site()
 	top = cmp.Or(top, svc.cfg.Site)
 	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
-		s.tenantSites[it.Key] = append(s.tenantSites[it.Key], it.Origin)
+		builder.tenantSites[it.Key] = append(builder.tenantSites[it.Key], it.Origin)
 		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
-		if !removed && (it.Origin == top || !alone && svc.cfg.Tree.Contains(top, it.Origin)) &&
+		if !removed && (it.Origin == top || !siteOnly && svc.cfg.Tree.Contains(top, it.Origin)) &&
 			include(it.Origin, own[it.Key]) {
-			s.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
+			builder.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
 		}
 		return true
 	}))
-	if err = errors.Join(err, s.addInstances(slices.Sorted(maps.Keys(own))), svc.traffic.Each("", "", s.addTraffic),
-		s.addAlerts(ctx)); err != nil {
+	if err = errors.Join(err, builder.addInstances(slices.Sorted(maps.Keys(own))), svc.traffic.Each("", "", builder.addTraffic),
+		builder.addAlerts(ctx)); err != nil {
 		return Posture{}, err
 	}
-	for vpc := range s.interVPC {
-		s.view(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
+	for vpc := range builder.interVPC {
+		builder.view(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
 	}
-	for _, list := range [][]*Stats{s.Platforms, s.Tenants, s.VPCs} {
+	for _, list := range [][]*Stats{builder.Platforms, builder.Tenants, builder.VPCs} {
 		slices.SortFunc(list, func(a, b *Stats) int {
 			return cmp.Or(slices.Compare(b.Alerts[:], a.Alerts[:]), cmp.Compare(a.Key, b.Key))
 		})
 	}
-	return s.Posture, nil
+	return builder.Posture, nil
 }
 
 func (s *Stats) addInstanceCounts(instances, public int) {
@@ -276,21 +276,21 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 // the nearest site above.
 func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isVPC := strings.Cut(name, "/")
-	var home identity.Site
+	var tenantSite identity.Site
 	for _, site := range b.tenantSites[tenant] {
-		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) && (home == "" || tree.Above(home, site)) {
-			home = site
+		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) && (tenantSite == "" || tree.Above(tenantSite, site)) {
+			tenantSite = site
 		}
 	}
-	if rows := b.rows[home.String()+"/"+name]; rows != nil {
+	if rows := b.rows[tenantSite.String()+"/"+name]; rows != nil {
 		return rows
 	}
-	return b.rows[home.String()+"/"+tenant+"/"]
+	return b.rows[tenantSite.String()+"/"+tenant+"/"]
 }
 
-// add calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
-func (b *postureBuilder) add(origin identity.Site, pair zonePair, count func(*Stats)) bool {
-	view := b.view(pair.View)
+// countPair calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
+func (b *postureBuilder) countPair(origin identity.Site, pair zonePair, count func(*Stats)) bool {
+	view := b.view(pair.TrafficKind)
 	from := b.rowsOf(origin, pair.From)
 	to := b.rowsOf(origin, pair.To)
 	if view == nil || len(from)+len(to) == 0 {
@@ -299,11 +299,11 @@ func (b *postureBuilder) add(origin identity.Site, pair zonePair, count func(*St
 	count(view)
 	for _, rows := range [][]*Stats{from, to} {
 		// A known VPC has three rows: its platform, its tenant and itself.
-		if pair.View == zone.InterVPC.String() && len(rows) == 3 {
+		if pair.TrafficKind == zone.InterVPC.String() && len(rows) == 3 {
 			b.interVPC[rows[2]] = true
 		}
 	}
-	if b.View != "" && b.View != pair.View {
+	if b.View != "" && b.View != pair.TrafficKind {
 		return false
 	}
 	for i, row := range slices.Concat(from, to) {
@@ -321,7 +321,7 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	}
 	probe := &Probe{Node: it.Origin.String() + "/" + it.Value.Node, Last: it.Value.Last}
 	for _, pair := range it.Value.Pairs {
-		if b.add(it.Origin, pair.zonePair, func(stats *Stats) { stats.add(pair.Volume) }) {
+		if b.countPair(it.Origin, pair.zonePair, func(stats *Stats) { stats.add(pair.Volume) }) {
 			probe.add(pair.Volume)
 		}
 	}
@@ -359,7 +359,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	targets := map[string]int{}
 	for k, bucket := range threats.buckets {
 		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
-		if hour < 0 || !b.add(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
+		if hour < 0 || !b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
 			continue
 		}
 		addLevels(&b.Hours[hour].Levels, bucket.levels)

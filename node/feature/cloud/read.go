@@ -49,8 +49,8 @@ type Reading struct {
 	Failures int `json:"failures,omitempty" doc:"readings in a row that had any"`
 }
 
-// readAll syncs each tenant's cloud whenever that is due, until ctx ends.
-func (svc *Service) readAll(ctx context.Context) {
+// syncAll syncs each tenant's cloud whenever that is due, until ctx ends.
+func (svc *Service) syncAll(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := svc.tenants.Watch()
 		tenants, err := svc.tenants.All()
@@ -58,7 +58,7 @@ func (svc *Service) readAll(ctx context.Context) {
 		group.SetLimit(maxConcurrentTenants)
 		for _, t := range tenants {
 			group.Go(func() error {
-				return task.Catch(func() error { return svc.read(ctx, t, svc.cfg.Docs.Clock.Now()) })
+				return task.Catch(func() error { return svc.syncTenant(ctx, t, svc.cfg.Docs.Clock.Now()) })
 			})
 		}
 		if err := group.Wait(); err != nil && ctx.Err() == nil {
@@ -76,22 +76,22 @@ func (svc *Service) readAll(ctx context.Context) {
 	}
 }
 
-// reader reads one tenant's cloud once.
-type reader struct {
+// tenantSyncer reads one tenant's cloud once.
+type tenantSyncer struct {
 	*Service
 	tenantResources
-	tenant  *Tenant
-	cloud   provider.Cloud
-	now     time.Time
-	reading Reading
+	tenant *Tenant
+	cloud  provider.Cloud
+	now    time.Time
+	status Reading
 }
 
-// read syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
-func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
-	r := reader{Service: svc, tenant: t, now: now}
-	r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID)
+// syncTenant syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
+func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (err error) {
+	r := tenantSyncer{Service: svc, tenant: t, now: now}
+	r.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
 	if err != nil || !svc.cfg.IsLeader() ||
-		r.reading.TenantVersion == t.Version && now.Sub(r.reading.At) < syncInterval {
+		r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval {
 		return err
 	}
 	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
@@ -118,13 +118,13 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 	if current, _ := svc.tenants.Get(t.ID); current == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	r.reading.TenantVersion = t.Version
-	r.reading.At = now
-	r.reading.Errors = failed
-	r.reading.Failures++
+	r.status.TenantVersion = t.Version
+	r.status.At = now
+	r.status.Errors = failed
+	r.status.Failures++
 	if len(failed) == 0 {
-		r.reading.Failures = 0
-	} else if r.reading.Failures == failuresBeforeAlert {
+		r.status.Failures = 0
+	} else if r.status.Failures == failuresBeforeAlert {
 		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
 		r.raise(&alert.Alert{
 			Rule:  "unread",
@@ -133,14 +133,14 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 			Grade: alert.Medium,
 		}, "云平台读不到了："+t.Name, "", zone.None)
 	}
-	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.readings.Put(t.ID, r.reading))
+	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.syncStatuses.Put(t.ID, r.status))
 }
 
-func (r *reader) syncAssets(ctx context.Context) (err error) {
+func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	var resources tenantResources
-	resources.Networks, err = r.cloud.Networks(ctx)
+	resources.Networks, err = s.cloud.Networks(ctx)
 	if err != nil {
 		return err
 	}
@@ -148,21 +148,21 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 		slices.ContainsFunc(resources.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
 		return fmt.Errorf("the cloud names more than %d VPCs, or one without a proper ID", vpcsMax)
 	}
-	resources.Instances, err = r.cloud.Instances(ctx)
+	resources.Instances, err = s.cloud.Instances(ctx)
 	if err != nil {
 		return err
 	}
-	if !reflect.DeepEqual(resources, r.tenantResources) {
-		if err := r.resources.Put(r.tenant.ID, resources); err != nil {
+	if !reflect.DeepEqual(resources, s.tenantResources) {
+		if err := s.resources.Put(s.tenant.ID, resources); err != nil {
 			return err
 		}
-		r.tenantResources, err = resources, r.updateZones()
+		s.tenantResources, err = resources, s.updateZones()
 	}
 	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
 	var sightings []asset.Sighting
 	for _, in := range resources.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
-			if vpc := r.tenant.ID + "/" + in.VPC; in.Running && r.owns(vpc, a) {
+			if vpc := s.tenant.ID + "/" + in.VPC; in.Running && s.owns(vpc, a) {
 				sightings = append(sightings, asset.Sighting{
 					Addr:   a,
 					Source: asset.Cloud,
@@ -174,19 +174,19 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 			}
 		}
 	}
-	return errors.Join(err, r.cfg.AddSightings(sightings...))
+	return errors.Join(err, s.cfg.AddSightings(sightings...))
 }
 
 // plausibleTime returns at, or the current time if the cloud's timestamp is in the future or more than 90 days old.
-func (r *reader) plausibleTime(at time.Time) time.Time {
-	if at.After(r.now) || r.now.Sub(at) > 90*day {
-		return r.now
+func (s *tenantSyncer) plausibleTime(at time.Time) time.Time {
+	if at.After(s.now) || s.now.Sub(at) > 90*day {
+		return s.now
 	}
 	return at
 }
 
 // recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
-func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*event.Event, T) time.Time) error {
+func recordEvents[T any](ctx context.Context, r *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
 	var e event.Event
 	for chunk := range slices.Chunk(items, 500) {
 		var batch event.Batch
@@ -212,23 +212,23 @@ func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*e
 	return nil
 }
 
-func (r *reader) syncAuditLogs(ctx context.Context) error {
+func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
 	regional := feed[provider.AuditEvent]{
 		name: "acts",
 		lag:  auditLag,
-		list: r.cloud.AuditEvents,
+		list: s.cloud.AuditEvents,
 		id:   func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
 		at:   func(a provider.AuditEvent) time.Time { return a.At },
 	}
 	regional.handle = func(events []provider.AuditEvent) error {
-		if err := recordEvents(ctx, r, events, fillAuditEvent); err != nil {
+		if err := recordEvents(ctx, s, events, fillAuditEvent); err != nil {
 			return err
 		}
-		r.reading.AuditEvents += len(events)
+		s.status.AuditEvents += len(events)
 		for _, a := range events {
 			if !a.Failed && a.StopsTrail {
-				r.raise(&alert.Alert{
-					Time:  r.plausibleTime(a.At),
+				s.raise(&alert.Alert{
+					Time:  s.plausibleTime(a.At),
 					Rule:  "audit-stopped",
 					Msg:   "The cloud's audit trail was stopped: " + a.Name,
 					Class: "Cloud management",
@@ -241,8 +241,8 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 	}
 	global := regional
 	global.name = "global acts"
-	global.list = r.cloud.GlobalAuditEvents
-	return errors.Join(regional.poll(ctx, r), global.poll(ctx, r))
+	global.list = s.cloud.GlobalAuditEvents
+	return errors.Join(regional.poll(ctx, s), global.poll(ctx, s))
 }
 
 // loginActions are the names of audit events that are login attempts.
@@ -270,25 +270,25 @@ func fillAuditEvent(e *event.Event, a provider.AuditEvent) time.Time {
 	return a.At
 }
 
-func (r *reader) syncFindings(ctx context.Context) error {
+func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 	findings := feed[provider.Finding]{
 		name: "findings",
 		lag:  findingsLag,
-		list: r.cloud.Findings,
+		list: s.cloud.Findings,
 		id:   func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) },
 	}
 	findings.handle = func(all []provider.Finding) error {
-		if err := recordEvents(ctx, r, all, fillFindingEvent); err != nil {
+		if err := recordEvents(ctx, s, all, fillFindingEvent); err != nil {
 			return err
 		}
-		r.reading.Findings += len(all)
+		s.status.Findings += len(all)
 		level := func(f provider.Finding) alert.Level { return cmp.Or(f.Level, alert.Medium) }
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
 		for _, f := range open[:min(len(open), findingAlertsMax)] {
-			vpc, class := r.locate(f)
-			r.raise(&alert.Alert{
-				Time:      r.plausibleTime(f.At),
+			vpc, class := s.locate(f)
+			s.raise(&alert.Alert{
+				Time:      s.plausibleTime(f.At),
 				Rule:      f.Kind,
 				Msg:       cmp.Or(f.Title, f.Kind),
 				Class:     "Cloud security finding",
@@ -299,7 +299,7 @@ func (r *reader) syncFindings(ctx context.Context) error {
 			}, f.Title, vpc, class)
 		}
 		if more := len(open) - findingAlertsMax; more > 0 {
-			r.raise(&alert.Alert{
+			s.raise(&alert.Alert{
 				Rule:  "too-many",
 				Msg:   fmt.Sprint(more, " further findings are logs only"),
 				Grade: alert.Medium,
@@ -307,7 +307,7 @@ func (r *reader) syncFindings(ctx context.Context) error {
 		}
 		return nil
 	}
-	return findings.poll(ctx, r)
+	return findings.poll(ctx, s)
 }
 
 func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
@@ -342,15 +342,15 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 }
 
 // raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
-func (r *reader) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
+func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
 	a.Detector = Detector
-	a.Entity = "cloud:" + r.tenant.ID
+	a.Entity = "cloud:" + s.tenant.ID
 	a.Severity = int(a.Grade)
 	a.Metadata = map[string][]string{"title_zh": {titleZH}}
-	path := zone.Path{Dst: &zone.Zone{Name: r.tenant.ID + "/" + vpc}, Class: class}
+	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: class}
 	if class == zone.InVPC {
 		path.Src = path.Dst
 	}
 	path.Label(a.Metadata)
-	r.cfg.Raise(a)
+	s.cfg.Raise(a)
 }

@@ -81,15 +81,15 @@ type Config struct {
 
 // Service monitors the clouds of a site and of the sites below it.
 type Service struct {
-	cfg       Config
-	tenants   *docstore.Collection[*Tenant]
-	readings  *lwwstore.Collection[Reading]
-	resources *lwwstore.Collection[tenantResources]
-	cursors   *lwwstore.Collection[feedCursor]
-	summaries *lwwstore.Collection[tenantSummary]
-	traffic   *lwwstore.Collection[hourlyTraffic]
-	meter     meter
-	threats   threatCounter
+	cfg          Config
+	tenants      *docstore.Collection[*Tenant]
+	syncStatuses *lwwstore.Collection[Reading]
+	resources    *lwwstore.Collection[tenantResources]
+	cursors      *lwwstore.Collection[feedCursor]
+	summaries    *lwwstore.Collection[tenantSummary]
+	traffic      *lwwstore.Collection[hourlyTraffic]
+	meter        meter
+	threats      threatCounter
 
 	mu              sync.Mutex
 	owners          prefixOwners
@@ -100,12 +100,12 @@ type Service struct {
 // New returns a Service. It reads nothing until it is used.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg:       cfg,
-		tenants:   docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
-		meter:     meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
-		threats:   threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
-		readings:  lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
-		resources: lwwstore.NewCollection[tenantResources](cfg.Observations, lwwstore.Options{Name: "cloud holdings"}),
+		cfg:          cfg,
+		tenants:      docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
+		meter:        meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
+		threats:      threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
+		syncStatuses: lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
+		resources:    lwwstore.NewCollection[tenantResources](cfg.Observations, lwwstore.Options{Name: "cloud holdings"}),
 		cursors: lwwstore.NewCollection[feedCursor](cfg.Observations,
 			lwwstore.Options{Name: "cloud trails", TTL: 90 * day}),
 		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{
@@ -199,22 +199,22 @@ func (svc *Service) Remove(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(svc.readings.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
+	return errors.Join(svc.syncStatuses.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
 }
 
-// Connection is a tenant without its secret, and the result of its last sync.
-type Connection struct {
+// TenantStatus is a tenant without its secret, and the result of its last sync.
+type TenantStatus struct {
 	Tenant  Tenant  `json:"tenant"`
 	Reading Reading `json:"reading"`
 }
 
-// Connections lists this site's tenants by ID.
-func (svc *Service) Connections() ([]Connection, error) {
+// Tenants lists this site's tenants by ID.
+func (svc *Service) Tenants() ([]TenantStatus, error) {
 	all, err := svc.tenants.All()
-	list := []Connection{}
+	list := []TenantStatus{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
-		c := Connection{Tenant: *all[id]}
-		c.Reading, _, err = svc.readings.Get(svc.cfg.Site, id)
+		c := TenantStatus{Tenant: *all[id]}
+		c.Reading, _, err = svc.syncStatuses.Get(svc.cfg.Site, id)
 		if err != nil {
 			return nil, err
 		}

@@ -93,7 +93,7 @@ func (s *site) enter(id string, t Tenant) {
 
 func (s *site) again(id string) {
 	s.now = s.now.Add(syncInterval)
-	must(0, s.read(s.t.Context(), must(s.tenants.Get(id)), s.now))
+	must(0, s.syncTenant(s.t.Context(), must(s.tenants.Get(id)), s.now))
 }
 
 // attack is an alert as a sensor labels it.
@@ -122,7 +122,7 @@ func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
 		s.full = nil
 		s.again("portal")
 		s.again("portal")
-		if c := must(s.Connections())[0]; s.logs != 4 || len(s.alerts) != 2 || c.Reading.Failures != 0 ||
+		if c := must(s.Tenants())[0]; s.logs != 4 || len(s.alerts) != 2 || c.Reading.Failures != 0 ||
 			c.Tenant.Secret != "" {
 			t.Errorf("%s: %d logs, %d alerts, %+v", name, s.logs, len(s.alerts), c.Reading)
 		}
@@ -139,7 +139,7 @@ func TestACloudsOpenFindingsAlarmOnceAndItsSettledOnesNever(t *testing.T) {
 func TestACloudThatCannotBeReadAlarmsOnceAndKeepsItsMachines(t *testing.T) {
 	s := newSite(t)
 	s.enter("portal", Tenant{Access: providertest.Serve(t, "huawei")})
-	changed := must(s.Connections())[0].Tenant
+	changed := must(s.Tenants())[0].Tenant
 	elsewhere := changed
 	elsewhere.Endpoint = "https://198.51.100.1"
 	if err := s.Save(t.Context(), elsewhere); !errors.Is(err, docstore.ErrInvalid) {

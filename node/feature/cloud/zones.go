@@ -151,7 +151,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	all.Go(func() { svc.readAll(ctx) })
+	all.Go(func() { svc.syncAll(ctx) })
 	all.Go(func() { svc.runTrafficWriter(ctx) })
 	for ctx.Err() == nil {
 		changed := svc.tenants.Watch()

@@ -15,8 +15,8 @@ func CloudPosture(ctx context.Context, c *api.Client, f cloud.Filter) (cloud.Pos
 }
 
 // Tenants lists this site's cloud tenants.
-func Tenants(ctx context.Context, c *api.Client) ([]cloud.Connection, error) {
-	return api.Get[[]cloud.Connection](ctx, c, RouteTenants, nil)
+func Tenants(ctx context.Context, c *api.Client) ([]cloud.TenantStatus, error) {
+	return api.Get[[]cloud.TenantStatus](ctx, c, RouteTenants, nil)
 }
 
 // SaveTenant creates or changes a tenant.

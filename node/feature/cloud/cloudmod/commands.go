@@ -29,7 +29,7 @@ VPCs are known. The unit's users can see this tenant.
 				if err != nil {
 					return err
 				}
-				if i := slices.IndexFunc(all, func(c cloud.Connection) bool { return c.Tenant.ID == t.ID }); i >= 0 {
+				if i := slices.IndexFunc(all, func(c cloud.TenantStatus) bool { return c.Tenant.ID == t.ID }); i >= 0 {
 					t.Version = cmp.Or(t.Version, all[i].Tenant.Version)
 				}
 				return SaveTenant(ctx, c, t)
@@ -45,7 +45,7 @@ func cloudListCommand() command.Command {
     fengsui cloud list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				all, err := Tenants(ctx, c)
-				return command.Present(f, all, err, func(all []cloud.Connection) string {
+				return command.Present(f, all, err, func(all []cloud.TenantStatus) string {
 					return tenantsText(assettext.For(f), all)
 				})
 			}
@@ -91,10 +91,10 @@ func cloudPostureCommand() command.Command {
 }
 
 // tenantsText formats a list of cloud tenants.
-func tenantsText(text assettext.Text, list []cloud.Connection) string {
+func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 	return assettext.Table(text, list, []string{
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
-	}, func(c cloud.Connection) []any {
+	}, func(c cloud.TenantStatus) []any {
 		t, r := c.Tenant, c.Reading
 		return []any{
 			t.ID,

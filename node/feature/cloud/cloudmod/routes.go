@@ -50,7 +50,7 @@ func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Servi
 		Need:    user.RightViewSite,
 		Summary: "Tenants, and how their clouds were last read",
 	},
-		func(context.Context, *api.NoInput) ([]cloud.Connection, error) { return clouds.Connections() })
+		func(context.Context, *api.NoInput) ([]cloud.TenantStatus, error) { return clouds.Tenants() })
 	dispatchmod.HandleNoContent(router, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteTenants,
