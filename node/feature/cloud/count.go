@@ -24,7 +24,7 @@ const (
 )
 
 // zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC, whose zone is named
-// tenant/vpc. View is the kind of traffic: boundary, in-vpc, inter-vpc or management.
+// tenant/vpc. TrafficKind is boundary, in-vpc, inter-vpc or management.
 type zonePair struct {
 	From        string `json:"from,omitempty"`
 	To          string `json:"to,omitempty"`

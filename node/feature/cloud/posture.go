@@ -176,6 +176,7 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
 		builder.tenantSites[it.Key] = append(builder.tenantSites[it.Key], it.Origin)
 		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
+		// Add a tenant that still exists, whose site is within the scope, and that include accepts.
 		if !removed && (it.Origin == top || !siteOnly && svc.cfg.Tree.Contains(top, it.Origin)) &&
 			include(it.Origin, own[it.Key]) {
 			builder.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
@@ -252,6 +253,8 @@ func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 	}
 }
 
+// addInstances lists the instances in the selected VPCs of this site's tenants, up to instancesShown. The boundary view
+// lists only those with a public address.
 func (b *postureBuilder) addInstances(tenants []string) error {
 	for _, id := range tenants {
 		key := b.service.cfg.Site.String() + "/" + id

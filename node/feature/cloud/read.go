@@ -76,7 +76,7 @@ func (svc *Service) syncAll(ctx context.Context) {
 	}
 }
 
-// tenantSyncer reads one tenant's cloud once.
+// tenantSyncer performs one sync with a tenant's cloud.
 type tenantSyncer struct {
 	*Service
 	tenantResources
@@ -90,6 +90,7 @@ type tenantSyncer struct {
 func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (err error) {
 	r := tenantSyncer{Service: svc, tenant: t, now: now}
 	r.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
+	// Only the leader syncs, and only if the tenant has changed or syncInterval has passed.
 	if err != nil || !svc.cfg.IsLeader() ||
 		r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval {
 		return err
@@ -283,6 +284,8 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 		}
 		s.status.Findings += len(all)
 		level := func(f provider.Finding) alert.Level { return cmp.Or(f.Level, alert.Medium) }
+		// Findings that were already handled in the cloud's console raise no alert. Of the others, the most severe come
+		// first.
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
 		for _, f := range open[:min(len(open), findingAlertsMax)] {

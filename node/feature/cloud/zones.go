@@ -77,6 +77,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 		if err != nil {
 			return nil, nil, err
 		}
+		// anywhere holds, by VPC, the networks that belong to its zone regardless of tunnel tags.
 		anywhere := map[string][]netip.Prefix{}
 		for _, v := range tenants[id].VPCs {
 			anywhere[v.ID] = parsePrefixes(v.Networks)
@@ -102,6 +103,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 			list = append(list, z)
 		}
 	}
+	// Drop the networks that several VPCs claim, and then the zones that can match nothing.
 	for i, z := range list {
 		list[i].Anywhere = slices.DeleteFunc(z.Anywhere, func(p netip.Prefix) bool { return owners[p] != z.Name })
 	}
@@ -112,6 +114,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
+	// Look the address up without a VLAN or VNI. Only the zones of VPCs have a slash in their name.
 	enclosing := svc.cfg.Zones.Find(a, 0, 0)
 	return svc.owners[hostPrefix(a)] == vpc &&
 		(enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
