@@ -29,6 +29,7 @@ VPCs are known. The unit's users can see this tenant.
 				if err != nil {
 					return err
 				}
+				// If the file gives no version for an existing tenant, it replaces the current one.
 				if i := slices.IndexFunc(all, func(c cloud.TenantStatus) bool { return c.Tenant.ID == t.ID }); i >= 0 {
 					t.Version = cmp.Or(t.Version, all[i].Tenant.Version)
 				}
