@@ -70,6 +70,8 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 	}
 }
 
+// Networks implements Cloud. In field paths, a dot selects a member, and "a/b" selects member b of every item of the
+// list a.
 func (a alibaba) Networks(ctx context.Context) ([]Network, error) {
 	return collect(a.pages(ctx, "vpc", "2016-04-28", "DescribeVpcs", "Vpcs.Vpc",
 		"PageNumber", url.Values{"RegionId": {a.Region}}),
@@ -82,8 +84,7 @@ func (a alibaba) Networks(ctx context.Context) ([]Network, error) {
 		})
 }
 
-// Instances implements Cloud. In field paths, a dot selects a member, and "a/b" selects member b of every item of the
-// list a.
+// Instances implements Cloud.
 func (a alibaba) Instances(ctx context.Context) ([]Instance, error) {
 	const interfaces = "NetworkInterfaces.NetworkInterface/"
 	return collect(a.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance",
@@ -112,14 +113,15 @@ func (a alibaba) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEv
 	return collect(a.pages(ctx, "actiontrail", "2020-07-06", "LookupEvents", "Events", "", query),
 		func(v value) AuditEvent {
 			return AuditEvent{
-				ID:         v.text("eventId"),
-				At:         v.time("eventTime"),
-				Name:       v.text("eventName"),
-				Service:    v.text("serviceName"),
-				Resource:   v.text("resourceName"),
-				User:       v.text("userIdentity.userName", "userIdentity.principalId"),
-				From:       v.addr("sourceIpAddress"),
-				Failed:     v.text("errorCode") != "",
+				ID:       v.text("eventId"),
+				At:       v.time("eventTime"),
+				Name:     v.text("eventName"),
+				Service:  v.text("serviceName"),
+				Resource: v.text("resourceName"),
+				User:     v.text("userIdentity.userName", "userIdentity.principalId"),
+				From:     v.addr("sourceIpAddress"),
+				Failed:   v.text("errorCode") != "",
+				// StopsTrail marks an event that turns audit logging off.
 				StopsTrail: v.equalsAny("eventName", "StopLogging", "DeleteTrail"),
 			}
 		})
@@ -130,6 +132,7 @@ func (alibaba) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]Audit
 }
 
 func (a alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
+	// These values of EventStatus mean that a finding is still open.
 	const pending, confirmed, handling, blocking = "1", "4", "16", "512"
 	levels := map[string]alert.Level{"serious": alert.High, "suspicious": alert.Medium, "remind": alert.Low}
 	query := url.Values{"From": {"sas"}, "TimeStart": {formatChinaTime(from)}, "TimeEnd": {formatChinaTime(to)}}
@@ -143,7 +146,8 @@ func (a alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 				Level:    levels[v.text("Level")],
 				Instance: v.text("InstanceId"),
 				Host:     v.addr("IntranetIp"),
-				Settled:  !v.equalsAny("EventStatus", "", pending, confirmed, handling, blocking),
+				// Settled means that the finding has been resolved at the provider.
+				Settled: !v.equalsAny("EventStatus", "", pending, confirmed, handling, blocking),
 			}
 		})
 }

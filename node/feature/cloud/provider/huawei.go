@@ -158,6 +158,7 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 			From:     v.addr("source_ip"),
 			Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
 				strings.HasSuffix(strings.ToLower(v.raw("trace_name")), "loginfailed"),
+			// StopsTrail marks an event that turns audit logging off.
 			StopsTrail: v.equalsAny("trace_name", "deleteTracker") ||
 				v.equalsAny("trace_name", "updateTracker") && v.embeddedJSON("request").equalsAny("status", "disabled"),
 		}
@@ -190,7 +191,8 @@ func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, er
 			Level:    levels[v.text("severity")],
 			Instance: v.text("host_id"),
 			Host:     v.addr("private_ip"),
-			Settled:  v.text("handle_status") == "handled" || v.text("severity") == "Security",
+			// Settled means that the finding needs no more action.
+			Settled: v.text("handle_status") == "handled" || v.text("severity") == "Security",
 		}
 	})
 }

@@ -129,7 +129,8 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 			User:     v.text("Username"),
 			From:     v.addr("SourceIPAddress"),
 			// ErrorCode covers only permission errors
-			Failed:     !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"),
+			Failed: !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"),
+			// StopsTrail marks an event that turns audit logging off.
 			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
 		}
 	})
@@ -157,7 +158,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 				Level:    cmp.Or(levels[v.text("Level")], alert.High),
 				Instance: v.text("MachineExtraInfo.InstanceID"),
 				Host:     v.addr("HostIp"),
-				Settled:  cmp.Or(v.text("Status"), pending) != pending,
+				// Settled means that the finding has been resolved at the provider.
+				Settled: cmp.Or(v.text("Status"), pending) != pending,
 			}
 		})
 	if err != nil {
