@@ -112,11 +112,11 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 		Dst:      call.Server,
 		FlowID:   call.FlowID,
 	}
-	for _, f := range after.Vulnerabilities {
-		a.Rule = f.Type
+	for _, vulnerability := range after.Vulnerabilities {
+		a.Rule = vulnerability.Type
 		// Smaller levels are more severe, so this leaves out vulnerabilities of low severity.
-		if before.findVulnerability(f.Type) == nil && alertTypes[f.Type].level < alert.Low {
-			where := strings.TrimSuffix(after.Name+", "+f.Parameter, ", ")
+		if before.findVulnerability(vulnerability.Type) == nil && alertTypes[vulnerability.Type].level < alert.Low {
+			where := strings.TrimSuffix(after.Name+", "+vulnerability.Parameter, ", ")
 			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
 		}
 	}
@@ -200,15 +200,15 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 			FirstSeen: vulnerability.Since,
 		})
 	}
-	for _, f := range before.Vulnerabilities {
-		if after.findVulnerability(f.Type) == nil {
-			add(f, vuln.Fixed)
+	for _, vulnerability := range before.Vulnerabilities {
+		if after.findVulnerability(vulnerability.Type) == nil {
+			add(vulnerability, vuln.Fixed)
 		}
 	}
-	for _, f := range after.Vulnerabilities {
+	for _, vulnerability := range after.Vulnerabilities {
 		// Report only those that the latest call has added or refreshed.
-		if f.Seen.Equal(after.Seen) {
-			add(f, vuln.Open)
+		if vulnerability.Seen.Equal(after.Seen) {
+			add(vulnerability, vuln.Open)
 		}
 	}
 	return list
@@ -218,5 +218,5 @@ func (c *Catalog) submitFindings(ctx context.Context, found []vuln.Finding) erro
 	if len(found) == 0 {
 		return nil
 	}
-	return c.cfg.Survey(ctx, vuln.Survey{Source: "apis", Findings: found})
+	return c.cfg.SubmitFindings(ctx, vuln.Survey{Source: "apis", Findings: found})
 }

@@ -29,12 +29,12 @@ type Asset struct {
 	Server string `json:"server,omitempty" doc:"address and port of an endpoint"`
 	// Rows is the row count of a table (an estimate above 500), or the number of people in a file.
 	Rows int64 `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
-	// Unread is the reason why the asset could not be read completely. "unlike" means that a table differs from its
+	// UnreadableReason is the reason why the asset could not be read completely. "unlike" means that a table differs from its
 	// listing in the database's catalogue.
-	Unread          string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
-	Seen            time.Time       `json:"seen"`
-	Fields          []Element       `json:"fields,omitempty" doc:"not in lists"`
-	Vulnerabilities []Vulnerability `json:"flaws,omitempty"`
+	UnreadableReason string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
+	Seen             time.Time       `json:"seen"`
+	Fields           []Field         `json:"fields,omitempty" doc:"not in lists"`
+	Vulnerabilities  []Vulnerability `json:"flaws,omitempty"`
 
 	// The fields below are computed, not stored.
 	Grade int `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
@@ -44,8 +44,8 @@ type Asset struct {
 	Correction *Correction `json:"correction,omitempty"`
 }
 
-// Element is a table column, a member of an endpoint's responses, or a class of data in a file.
-type Element struct {
+// Field is a table column, a member of an endpoint's responses, or a class of data in a file.
+type Field struct {
 	dataclass.Label
 	Grade      int         `json:"grade,omitempty"`
 	Correction *Correction `json:"correction,omitempty"`
@@ -159,7 +159,7 @@ type Filter struct {
 
 func (f *Filter) matches(a *Asset) bool {
 	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 ||
-		f.Only == "unread" && a.Unread != "" || f.Only == "ungraded" && a.Grade == 0) &&
+		f.Only == "unread" && a.UnreadableReason != "" || f.Only == "ungraded" && a.Grade == 0) &&
 		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) &&
 		(f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))

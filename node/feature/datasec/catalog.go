@@ -39,10 +39,10 @@ type Config struct {
 	IsLeader     func() bool
 	SetDetector  func(engine.Detector) // installs the API tap in the detection engine; nil removes it
 	Raise        func(*alert.Alert)
-	// Survey submits findings to vulnerability management.
-	Survey       vuln.Intake
-	EndpointsMax int // limit of API endpoints; 0: the default
-	Logger       *slog.Logger
+	// SubmitFindings submits findings to vulnerability management.
+	SubmitFindings vuln.Intake
+	EndpointsMax   int // limit of API endpoints; 0: the default
+	Logger         *slog.Logger
 }
 
 // Catalog holds the data assets of a site.

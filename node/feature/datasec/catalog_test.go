@@ -72,7 +72,7 @@ func start(t *testing.T, code identity.Site, changes ...func(*Config)) *site {
 		Logger:       slog.New(slog.NewTextHandler(t.Output(), nil)),
 		SetDetector:  func(d engine.Detector) { s.locked(func() { s.tap = d }) },
 		Raise:        func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a) }) },
-		Survey: func(_ context.Context, v vuln.Survey) error {
+		SubmitFindings: func(_ context.Context, v vuln.Survey) error {
 			s.locked(func() { s.findings = append(s.findings, v.Findings...) })
 			return nil
 		},
@@ -111,7 +111,7 @@ func (s *site) await(t *testing.T, state string) (sum Summary) {
 	t.Helper()
 	until(t, "the end of a round", func() bool {
 		sum = s.posture(t).Sources[0]
-		return sum.State != Waiting && sum.State != Searching
+		return sum.State != Waiting && sum.State != Scanning
 	})
 	if sum.State != state {
 		t.Fatalf("%+v, want %s", sum, state)
@@ -121,8 +121,8 @@ func (s *site) await(t *testing.T, state string) (sum Summary) {
 
 func (s *site) again(t *testing.T, source string) {
 	t.Helper()
-	check(t, s.Search(t.Context(), source))
-	s.await(t, Searched)
+	check(t, s.StartScan(t.Context(), source))
+	s.await(t, Scanned)
 }
 
 // listed prints the assets with a text in their names, a line each.
@@ -131,7 +131,7 @@ func (s *site) listed(t *testing.T, text string) string {
 	check(t, err)
 	var lines []string
 	for _, a := range list.Assets {
-		lines = append(lines, strings.TrimSpace(fmt.Sprint(a.Name, " ", a.Grade, " ", a.Classes, " ", a.Unread)))
+		lines = append(lines, strings.TrimSpace(fmt.Sprint(a.Name, " ", a.Grade, " ", a.Classes, " ", a.UnreadableReason)))
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, "\n")

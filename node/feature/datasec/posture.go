@@ -23,7 +23,7 @@ const (
 // Counts holds numbers of assets.
 type Counts struct {
 	Assets          int            `json:"assets"`
-	Unread          int            `json:"unread"`
+	Unreadable      int            `json:"unread"`
 	Grades          [5]int         `json:"grades" doc:"from 0, ungraded, to 4"`
 	Classes         map[string]int `json:"classes,omitempty"`
 	Vulnerabilities map[string]int `json:"flaws,omitempty"`
@@ -46,8 +46,8 @@ func countName(counts *map[string]int, name string, n int) {
 func (c *Counts) count(a *Asset) {
 	c.Assets++
 	c.Grades[a.Grade]++
-	if a.Unread != "" {
-		c.Unread++
+	if a.UnreadableReason != "" {
+		c.Unreadable++
 	}
 	for _, class := range a.Classes {
 		countName(&c.Classes, class, 1)
@@ -58,7 +58,7 @@ func (c *Counts) count(a *Asset) {
 }
 
 func (c *Counts) add(more Counts) {
-	c.Assets, c.Unread = addClamped(c.Assets, more.Assets), addClamped(c.Unread, more.Unread)
+	c.Assets, c.Unreadable = addClamped(c.Assets, more.Assets), addClamped(c.Unreadable, more.Unreadable)
 	for grade, n := range more.Grades {
 		c.Grades[grade] = addClamped(c.Grades[grade], n)
 	}

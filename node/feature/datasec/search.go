@@ -21,12 +21,12 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source. Searching and Searched refer to its scan. An API source is never scanned and is always Listening.
+// States of a source. Searching and Scanned refer to its scan. An API source is never scanned and is always Listening.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
-	Searching    = "searching"
-	Searched     = "searched"
+	Scanning     = "searching"
+	Scanned      = "searched"
 	Failed       = "failed"
 	Listening    = "listening"
 )
@@ -44,8 +44,8 @@ type Round struct {
 	Ended   time.Time `json:"ended,omitzero"`
 	Read    int       `json:"read,omitempty" doc:"tables or files"`
 	Skipped int       `json:"skipped,omitempty" doc:"files that are no documents"`
-	// Basis is a hash of the source's version and the classification scheme that the scan used.
-	Basis string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
+	// SettingsHash is a hash of the source's version and the classification scheme that the scan used.
+	SettingsHash string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
 // lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
@@ -54,8 +54,8 @@ func (c *Catalog) lastScan(s *Source) (Round, error) {
 		return Round{State: Listening}, nil
 	}
 	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
-	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.Basis != basis {
-		r = Round{State: Waiting, Ended: r.Ended, Basis: basis}
+	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.SettingsHash != basis {
+		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: basis}
 	}
 	return r, err
 }
@@ -66,8 +66,8 @@ func (r Round) isDue(s *Source) bool {
 	switch r.State {
 	case Listening:
 		return false
-	case Searched:
-		return age >= time.Duration(s.Days)*day
+	case Scanned:
+		return age >= time.Duration(s.ScanIntervalDays)*day
 	case Failed:
 		return age >= retryAfter
 	}
@@ -134,7 +134,7 @@ func (s *sourceScan) run(ctx context.Context) error {
 		return nil
 	}
 	if err == nil {
-		s.progress = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}
+		s.progress = Round{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
 		s.pending = map[string]Asset{}
 		s.seen = map[string]bool{}
 		// catches panics, because drivers parse data from an untrusted server
@@ -150,7 +150,7 @@ func (s *sourceScan) run(ctx context.Context) error {
 		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s",
 			personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
 	default:
-		s.progress.State = Searched
+		s.progress.State = Scanned
 		s.progress.Ended = time.Now()
 	}
 	return s.flush()
@@ -221,9 +221,9 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	a.Seen = time.Now()
 	a.Name = displayName(a.Name)
 	for _, l := range labels {
-		a.Fields = append(a.Fields, Element{Label: l})
+		a.Fields = append(a.Fields, Field{Label: l})
 	}
-	if a.Unread != "" {
+	if a.UnreadableReason != "" {
 		s.Unread.Add(1)
 		if old := s.stored(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
 			a.Fields = old.Fields
@@ -301,7 +301,7 @@ func (s *sourceScan) scanTables(ctx context.Context) error {
 		for i, column := range columns {
 			labels[i] = s.scheme.Classify(column)
 		}
-		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, Unread: unreadReason(err)}, labels)
+		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, UnreadableReason: unreadReason(err)}, labels)
 	}
 	return listErr
 }
@@ -352,7 +352,7 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 }
 
 func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
-	a := Asset{Kind: File, Name: name, Unread: unreadReason(readErr)}
+	a := Asset{Kind: File, Name: name, UnreadableReason: unreadReason(readErr)}
 	switch {
 	case readErr == nil:
 		s.progress.Read++
@@ -360,16 +360,16 @@ func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Lab
 		errors.Is(readErr, context.Canceled):
 		s.progress.Skipped++
 	// An unknown error means a damaged file, unless the whole share has become unreachable.
-	case a.Unread == "":
+	case a.UnreadableReason == "":
 		if _, err := fs.Stat(share, "."); err != nil {
 			return fmt.Errorf("the share has stopped answering: %w", err)
 		}
-		a.Unread = "damaged"
+		a.UnreadableReason = "damaged"
 	}
 	for _, l := range labels {
 		a.Rows = max(a.Rows, int64(l.Matched))
 	}
-	if len(labels) > 0 || a.Unread != "" {
+	if len(labels) > 0 || a.UnreadableReason != "" {
 		s.recordAsset(a, labels)
 	}
 	return nil

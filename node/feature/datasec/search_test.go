@@ -69,7 +69,7 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 		s.await(t, Unauthorised)
 		said, err := os.ReadFile(db.Log)
 		check(t, err)
-		if err := s.Search(t.Context(),
+		if err := s.StartScan(t.Context(),
 			"social"); !errors.Is(err, scanpermit.ErrRefused) || strings.Contains(string(said), "user=reader") {
 			t.Errorf("%v\n%s", err, said)
 		}
@@ -159,7 +159,7 @@ func TestMariaDBIsSearchedAndGraded(t *testing.T) {
 	}
 	source.Version, source.Password = 1, "p@ss/w:rd"
 	check(t, s.Save(t.Context(), source))
-	s.await(t, Searched)
+	s.await(t, Scanned)
 	same(t, s.listed(t, ""), "test.a`b 4 [health name]\ntest.insured 3 [identity phone name]\ntest.lottery 0 []")
 	s.whileLocked(t, db, "LOCK TABLES insured WRITE", "UNLOCK TABLES")
 	same(t, s.listed(t, "insured"), "test.insured 3 [identity phone name] locked")
@@ -193,7 +193,7 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 		Ceiling: 2,
 		Exclude: []string{"old"},
 	}))
-	county.await(t, Searched)
+	county.await(t, Scanned)
 	rest := "cut.docx 0 [] damaged\n低保/440***********" + p.Identity[14:] + ".csv 3 [identity]\n纪要.txt 4 [marked]"
 	same(t, county.listed(t, ""), "backup 0 [] encrypted\n"+rest)
 	same(t, county.raised(), "misplaced high")

@@ -48,8 +48,8 @@ type Source struct {
 	Password string `json:"password,omitempty" maxLength:"256" doc:"never shown again; none keeps the one there is"`
 	// TLS requires a server certificate that this machine trusts.
 	TLS bool `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
-	// Days is the interval between scans. The default is 7.
-	Days int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
+	// ScanIntervalDays is the interval between scans. The default is 7.
+	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
 	// Ceiling is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
 	Ceiling int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
 	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
@@ -58,7 +58,7 @@ type Source struct {
 // normalize validates the source and converts its values to their stored form.
 func (s *Source) normalize(mounts []string) error {
 	s.Address = strings.TrimSpace(s.Address)
-	s.Days = cmp.Or(s.Days, 7)
+	s.ScanIntervalDays = cmp.Or(s.ScanIntervalDays, 7)
 	if s.ID == "" || len(s.ID) > 64 ||
 		strings.ContainsFunc(s.ID, func(r rune) bool {
 			return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
@@ -155,8 +155,8 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 	return c.cfg.Docs.Commit(ctx, "data source "+s.ID, "saved: "+s.Kind+" "+s.Address, c.sources.Put(&s))
 }
 
-// Search starts a scan of the named source, or returns the reason why it may not be scanned.
-func (c *Catalog) Search(ctx context.Context, name string) error {
+// StartScan starts a scan of the named source, or returns the reason why it may not be scanned.
+func (c *Catalog) StartScan(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ The password is read from a file, or with - from standard input. A source of the
 				return err
 			})
 			f.BoolVar(&s.TLS, "tls", false, "the database speaks TLS")
-			f.IntVar(&s.Days, "days", 7, "between two searches")
+			f.IntVar(&s.ScanIntervalDays, "days", 7, "between two searches")
 			f.IntVar(&s.Ceiling, "ceiling", 0, "the highest grade that may lie there")
 			f.Var((*command.List)(&s.Exclude), "exclude", "tables, files or paths to leave alone")
 			return func(ctx context.Context, c *api.Client) error {
@@ -99,7 +99,7 @@ func dataSearchCommand() command.Command {
 						return fmt.Errorf("%s was removed meanwhile", f.Args[0])
 					case matching[0].Error != "":
 						return errors.New(matching[0].Error)
-					case matching[0].State == datasec.Searched:
+					case matching[0].State == datasec.Scanned:
 						progress.Done()
 						return printDataSources(f, matching)
 					default:
@@ -131,7 +131,7 @@ func printDataSources(f *command.Flags, sources []datasec.Summary) error {
 			s.Assets,
 			s.Grades[dataclass.Sensitive],
 			s.Grades[dataclass.HighlySensitive],
-			s.Unread,
+			s.Unreadable,
 			vulnerabilities,
 			f.Env.Message(s.Error),
 		}
@@ -217,7 +217,7 @@ func dataListCommand() command.Command {
 func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"},
 		func(a datasec.Asset) []any {
-			problems := strings.Fields(a.Unread)
+			problems := strings.Fields(a.UnreadableReason)
 			for _, vulnerability := range a.Vulnerabilities {
 				problems = append(problems, vulnerability.Type)
 			}
@@ -258,7 +258,7 @@ func dataShowCommand() command.Command {
 				}
 				fmt.Fprintln(f.Env.Stdout)
 				return command.PrintAll(f, a.Fields, []string{"field", "class", "grade", "matched", "sampled", "by…"},
-					func(field datasec.Element) []any {
+					func(field datasec.Field) []any {
 						if field.Correction != nil {
 							field.Basis = f.Sprintf("a person: %s", field.Correction.Reason)
 						} else {
@@ -288,9 +288,9 @@ func dataCorrectCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				field := datasec.Element{Correction: a.Correction}
+				field := datasec.Field{Correction: a.Correction}
 				if len(f.Args) > 1 {
-					i := slices.IndexFunc(a.Fields, func(field datasec.Element) bool { return field.Name == f.Args[1] })
+					i := slices.IndexFunc(a.Fields, func(field datasec.Field) bool { return field.Name == f.Args[1] })
 					if i < 0 {
 						return fmt.Errorf("%s has no field %q: see fengsui data show", f.Args[0], f.Args[1])
 					}

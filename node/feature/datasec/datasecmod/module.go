@@ -52,16 +52,16 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.Catalog, err = datasec.New(datasec.Config{
-		Docs:         m.Documents(),
-		Observations: m.Observations,
-		Tree:         &m.Lineage,
-		Mounts:       []string{"/mnt", "/media"},
-		IsLeader:     m.Cluster.IsLeader,
-		Logger:       m.Log.With("part", "data"),
-		SetDetector:  func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) },
-		Raise:        m.Alerts.Raise,
-		Survey:       m.vulns.Survey,
-		EndpointsMax: m.Limits.Value(limits.APIEndpoints),
+		Docs:           m.Documents(),
+		Observations:   m.Observations,
+		Tree:           &m.Lineage,
+		Mounts:         []string{"/mnt", "/media"},
+		IsLeader:       m.Cluster.IsLeader,
+		Logger:         m.Log.With("part", "data"),
+		SetDetector:    func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) },
+		Raise:          m.Alerts.Raise,
+		SubmitFindings: m.vulns.Survey,
+		EndpointsMax:   m.Limits.Value(limits.APIEndpoints),
 	})
 	if err != nil {
 		return err

@@ -107,7 +107,7 @@ func dataRoutes(r *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 		Need:    user.RightTriage,
 		Summary: "Have a source searched now",
 	},
-		func(ctx context.Context, in *pathID) error { return catalog.Search(ctx, in.ID) })
+		func(ctx context.Context, in *pathID) error { return catalog.StartScan(ctx, in.ID) })
 	handleDataRoute(r, api.Operation{
 		Method:  "GET",
 		Path:    RouteDataAssets,
