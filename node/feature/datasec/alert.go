@@ -96,6 +96,7 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 // raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen. before and after are
 // the endpoint's state before and after the call.
 func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict, before, after *Asset) {
+	// Flaws holds the vulnerabilities that the call showed, and Leaked the personal data that it exposed.
 	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
 		return
 	}

@@ -29,8 +29,8 @@ type Asset struct {
 	Server string `json:"server,omitempty" doc:"address and port of an endpoint"`
 	// Rows is the row count of a table (an estimate above 500), or the number of people in a file.
 	Rows int64 `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
-	// UnreadableReason is the reason why the asset could not be read completely. "unlike" means that a table differs from its
-	// listing in the database's catalogue.
+	// UnreadableReason is the reason why the asset could not be read completely. "unlike" means that a table differs
+	// from its listing in the database's catalogue.
 	UnreadableReason string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
 	Seen             time.Time       `json:"seen"`
 	Fields           []Field         `json:"fields,omitempty" doc:"not in lists"`
@@ -157,6 +157,7 @@ type Filter struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 }
 
+// matches reports whether the asset passes every filter that is set: Only, source, grade, class and text.
 func (f *Filter) matches(a *Asset) bool {
 	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 ||
 		f.Only == "unread" && a.UnreadableReason != "" || f.Only == "ungraded" && a.Grade == 0) &&

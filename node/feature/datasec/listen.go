@@ -105,6 +105,7 @@ func (l *listener) flush(ctx context.Context) error {
 }
 
 func (l *listener) handleCall(call *apiwatch.Call) {
+	// Judged counts the calls that were evaluated.
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
 	verdict := l.evaluator.Call(l.Scheme(), call)
@@ -113,8 +114,8 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 		return
 	}
 	id := hashID(source.ID, verdict.Endpoint)
-	// An endpoint is notable if it is vulnerable or returns classified data. Notable endpoints may fill twice the
-	// limit.
+	// An endpoint is notable if it is vulnerable (Flaws) or returns classified data (Labels). Notable endpoints may
+	// fill twice the limit.
 	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
 	before, known := l.pending[id]
 	if old := l.stored(id); !known && old != nil {
@@ -150,11 +151,13 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 	return nil
 }
 
-// applyVerdict returns an endpoint's state after one more call, and whether the change is worth storing.
+// applyVerdict returns an endpoint's state after one more call, and whether the change is worth storing. verdict.Flaws
+// maps each type of vulnerability that the call showed to the affected parameter.
 func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
-	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one.
+	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one
+	// (Guarded).
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {
 		return now.Sub(vulnerability.Seen) > vulnerabilityTTL ||
 			vulnerability.Type == apiwatch.NoLogin && verdict.Guarded

@@ -180,9 +180,10 @@ type Posture struct {
 // ThreatFilter returns the filter that selects the alerts of a posture.
 func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 	return triage.Filter{
-		Scope:  scope,
-		From:   time.Now().AddDate(0, 0, -days),
-		Kinds:  []string{dataalert.Category},
+		Scope: scope,
+		From:  time.Now().AddDate(0, 0, -days),
+		Kinds: []string{dataalert.Category},
+		// These are the states of alert groups that are not closed.
 		States: []string{"open", "taken", "handed"},
 		Limit:  alertsShown,
 	}
@@ -197,6 +198,7 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 		Partial: !threats.Partial.IsZero(),
 		Missed:  c.Missed.Load() + c.Unlisted.Load(),
 	}
+	// In a data security alert, Rule holds the alert type, and Indicator names the asset.
 	for _, g := range threats.Groups {
 		if g.Rule != "" && g.Indicator != "" { // any rule may use this category
 			p.Alerts = append(p.Alerts, Alert{

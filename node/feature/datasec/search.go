@@ -21,7 +21,7 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source. Searching and Scanned refer to its scan. An API source is never scanned and is always Listening.
+// States of a source. An API source is never scanned and is always Listening.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
