@@ -339,9 +339,9 @@ func dataClassesCommand() command.Command {
 
 // examinedFile is one row of the output of `data find`.
 type examinedFile struct {
-	File   string            `json:"file"`
-	Holds  []dataclass.Label `json:"holds,omitempty"`
-	Unread string            `json:"unread,omitempty"`
+	File      string            `json:"file"`
+	Labels    []dataclass.Label `json:"holds,omitempty"`
+	ReadError string            `json:"unread,omitempty"`
 }
 
 func dataFindCommand() command.Command {
@@ -396,10 +396,10 @@ func dataFindCommand() command.Command {
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"},
 				func(file examinedFile) []any {
 					var holds []string
-					for _, l := range file.Holds {
+					for _, l := range file.Labels {
 						holds = append(holds, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
 					}
-					return []any{strings.Join(holds, ", "), e.Message(file.Unread), file.File}
+					return []any{strings.Join(holds, ", "), e.Message(file.ReadError), file.File}
 				}), fmt.Errorf("files to look at: %d", len(found)))
 		},
 	}
@@ -417,16 +417,16 @@ func examineFiles(
 	err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		file := examinedFile{File: name}
 		if err == nil && entry.Type().IsRegular() {
-			file.Holds, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) },
+			file.Labels, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) },
 				name)
 			count(!errors.Is(err, textextract.ErrNoText))
 		} else if err == nil && !entry.IsDir() {
 			count(false)
 		}
 		if err != nil && !errors.Is(err, textextract.ErrNoText) {
-			file.Unread = err.Error()
+			file.ReadError = err.Error()
 		}
-		if file.Holds != nil || file.Unread != "" {
+		if file.Labels != nil || file.ReadError != "" {
 			found = append(found, file)
 		}
 		return ctx.Err()

@@ -22,8 +22,8 @@ func TestFindListsWhatItCouldNotRead(t *testing.T) {
 	}
 	documents := map[bool]int{}
 	found, err := examineFiles(t.Context(), dataclass.Builtin(), dir, func(isDocument bool) { documents[isDocument]++ })
-	if err != nil || len(found) != 2 || found[0].Unread != "its format is not supported" ||
-		found[1].Unread != "it is damaged or truncated" || documents[false] != 1 {
+	if err != nil || len(found) != 2 || found[0].ReadError != "its format is not supported" ||
+		found[1].ReadError != "it is damaged or truncated" || documents[false] != 1 {
 		t.Errorf("%v, %v, %v", found, documents, err)
 	}
 }
