@@ -259,6 +259,8 @@ func dataShowCommand() command.Command {
 				fmt.Fprintln(f.Env.Stdout)
 				return command.PrintAll(f, a.Fields, []string{"field", "class", "grade", "matched", "sampled", "by…"},
 					func(field datasec.Field) []any {
+						// Basis says why the field has its class. A manual correction replaces it with the user's
+						// reason.
 						if field.Correction != nil {
 							field.Basis = f.Sprintf("a person: %s", field.Correction.Reason)
 						} else {

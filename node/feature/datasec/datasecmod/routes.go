@@ -49,6 +49,7 @@ func dataRoutes(r *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 			ID string `path:"id" maxLength:"64"`
 		}
 		postureQuery struct {
+			// Scope is a site code, and includes the sites below it unless it ends in "!".
 			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 			Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
 		}
