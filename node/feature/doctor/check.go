@@ -43,7 +43,7 @@ func (f finding) metIf(met bool, zh, en string, args ...any) finding {
 	return f
 }
 
-func (f finding) missing(zh, en string, args ...any) finding { return f.metIf(false, zh, en, args...) }
+func (f finding) notMet(zh, en string, args ...any) finding { return f.metIf(false, zh, en, args...) }
 
 // unknown sets the state to unknown, which means that a person must check, and sets the evidence.
 func (f finding) unknown(zh, en string, args ...any) finding {

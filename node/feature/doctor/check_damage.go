@@ -43,7 +43,7 @@ func damageFinding(kind string, list []api.FileLoss) finding {
 	if !l.Refilled.IsZero() {
 		return c.unknown("%s 曾损坏，已恢复", "damaged and recovered: %s", names).withAdvice("检查磁盘", "check the disk")
 	}
-	return c.missing("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, l.Lost.ZH, l.Lost.EN).
+	return c.notMet("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, l.Lost.ZH, l.Lost.EN).
 		withAdvice("%[1]s；确认接受损失：fengsui node acknowledge", "%[2]s; to accept the loss: fengsui node acknowledge",
 			l.Remedy.ZH, l.Remedy.EN)
 }

@@ -18,7 +18,7 @@ func checkAlgorithms(f *facts) finding {
 	var cases []string
 	for _, r := range f.algorithms {
 		if r.Err != nil {
-			return c.missing("与第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
+			return c.notMet("与第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
 				withAdvice("停用该服务器，并附处理器型号报告问题",
 					"take this machine out of service, and report it with the processor's model")
 		}
@@ -39,7 +39,7 @@ func checkCryptoModule(f *facts) finding {
 			f.CryptoModule).
 			withAdvice("出示其商用密码产品认证证书", "show its product certificate")
 	}
-	return c.missing("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
+	return c.notMet("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
 		withAdvice("无法通过配置满足：需要 GB/T 37092 二级以上的密码机或密码卡，及配套驱动，本版本未提供驱动",
 			"no setting mends this: it takes a module of GB/T 37092 level 2 and a driver for it, of which this version has none")
 }
@@ -47,7 +47,7 @@ func checkCryptoModule(f *facts) finding {
 func checkPassphrase(f *facts) finding {
 	c := newFinding("passphrase", "节点密钥有口令保护", "Node key under a passphrase")
 	if !f.keyEncrypted {
-		return c.missing("节点私钥未加密，取得磁盘即可解密数据",
+		return c.notMet("节点私钥未加密，取得磁盘即可解密数据",
 			"the node's key is not encrypted: anyone with the disk can decrypt the data").
 			withAdvice("配置另行存放的 passphrase_file，并重新注册本节点",
 				"enrol the node anew with a passphrase_file that lies elsewhere")
@@ -57,9 +57,9 @@ func checkPassphrase(f *facts) finding {
 
 func checkChannel(f *facts) finding {
 	c := newFinding("channel", "节点间国密通道", "SM channel between nodes")
-	if foreign := count(f.Tree.Children, func(s api.TopologySite) bool { return s.ThirdParty }); foreign > 0 {
+	if thirdParty := count(f.Tree.Children, func(s api.TopologySite) bool { return s.ThirdParty }); thirdParty > 0 {
 		return c.unknown("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌",
-			"nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
+			"nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", thirdParty).
 			withAdvice("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
 	links := len(f.Status.Cluster.Nodes) - 1 + len(f.Tree.Children)
@@ -70,12 +70,12 @@ func checkChannel(f *facts) finding {
 }
 
 func checkEncryptionAtRest(f *facts) finding {
-	kinds := f.config.Store.Seal
+	encryptedKinds := f.config.Store.Seal
 	return newFinding("sealed", "重要数据加密存储", "Important data is encrypted").
-		metIf(slices.Contains(kinds, "credential") && slices.Contains(kinds, "identity") &&
-			slices.Contains(kinds, "person"),
+		metIf(slices.Contains(encryptedKinds, "credential") && slices.Contains(encryptedKinds, "identity") &&
+			slices.Contains(encryptedKinds, "person"),
 			"告警、策略、凭据用 SM4 加密；事件库加密 %d 类字段",
-			"alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store", len(kinds)).
+			"alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store", len(encryptedKinds)).
 		withAdvice("在 store.seal 中至少列出 credential、identity、person",
 			"list at least credential, identity and person in store.seal")
 }
@@ -91,14 +91,14 @@ func checkHashChains(f *facts) finding {
 }
 
 func checkRetention(f *facts) finding {
-	s, h := f.config.Store, f.Status.History
+	store, history := f.config.Store, f.Status.History
 	c := newFinding("retention", "保存 6 个月以上", "Kept for six months")
-	days := min(f.config.History.Days, s.EventDays, s.LogDays, s.AlertDays)
+	days := min(f.config.History.Days, store.EventDays, store.LogDays, store.AlertDays)
 	// Shed counts the records that were dropped early. Days is the number of days that fit in the quota, and is
 	// negative if that is unknown.
-	if h.Shed > 0 || h.Days >= 0 && h.Days < config.HistoryDaysMin {
-		return c.missing("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
-			h.Shed).
+	if history.Shed > 0 || history.Days >= 0 && history.Days < config.HistoryDaysMin {
+		return c.notMet("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
+			history.Shed).
 			withAdvice("扩容并调高 history.quota", "enlarge the volume and raise history.quota")
 	}
 	return c.metIf(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early", days)
@@ -107,7 +107,7 @@ func checkRetention(f *facts) finding {
 func checkOffsiteCopy(f *facts) finding {
 	c := newFinding("offsite", "记录实时上报异地", "Records are copied off site in real time")
 	if f.Status.Parent == nil {
-		return c.missing("最上级站点，记录无异地实时副本", "the topmost site's records have no real-time copy off site").
+		return c.notMet("最上级站点，记录无异地实时副本", "the topmost site's records have no real-time copy off site").
 			withAdvice("在异地机房部署一个节点，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
 	}
 	var pending uint64
@@ -161,14 +161,14 @@ func checkAssetAttributes(f *facts) finding {
 }
 
 func checkAlerts(f *facts) finding {
-	var n uint64
+	var alerts uint64
 	for _, stream := range f.Reconciliation.Streams {
 		if stream.Class == "alert" || stream.Class == "alarm" {
-			n += stream.Produced
+			alerts += stream.Produced
 		}
 	}
-	return newFinding("alerts", "告警入库", "Alerts are recorded").metIf(n > 0, "%d 条告警，记有来源、类型、目标、时间",
-		"%d alerts with source, kind, target and time", n).
+	return newFinding("alerts", "告警入库", "Alerts are recorded").metIf(alerts > 0, "%d 条告警，记有来源、类型、目标、时间",
+		"%d alerts with source, kind, target and time", alerts).
 		withAdvice("回放攻击样本，确认告警入库", "replay a capture of an attack, and see its alert arrive")
 }
 
@@ -202,7 +202,7 @@ func checkRuleFreshness(f *facts) finding {
 		metIf(f.now.Sub(last.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d",
 			formatMinute(last.Created), last.Name, last.Version)
 	if last.Name == "" {
-		c = c.missing("尚未下发规则集；内置检测只随程序升级而更新",
+		c = c.notMet("尚未下发规则集；内置检测只随程序升级而更新",
 			"no rule set has been issued; built-in detection changes only with the program")
 	}
 	return c.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）",
@@ -221,7 +221,7 @@ func onSite(zh, en string) check {
 // notImplemented returns a check that fails because this version lacks the feature that zh and en name.
 func notImplemented(zh, en string) check {
 	return func(*facts) finding {
-		return newFinding("absent", "产品功能", "Part of the product").missing("本版本未提供%[1]s", "this version has no %[2]s",
+		return newFinding("absent", "产品功能", "Part of the product").notMet("本版本未提供%[1]s", "this version has no %[2]s",
 			zh, en).
 			withAdvice("由其他系统或管理措施补偿，并列入整改计划",
 				"make up for it by another system or by procedure, and record that in the remediation plan")

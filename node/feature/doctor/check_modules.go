@@ -80,8 +80,8 @@ func analysisModule(f *facts) finding {
 }
 
 func displayModule(f *facts) finding {
-	c, open := f.consoleFinding("", "展示与应用", "Display and application")
-	if open {
+	c, hasConsole := f.consoleFinding("", "展示与应用", "Display and application")
+	if hasConsole {
 		c = c.metIf(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
 	}
 	return f.withModuleProblems("display", c)
@@ -90,7 +90,7 @@ func displayModule(f *facts) finding {
 func intelModule(f *facts) finding {
 	c := newFinding("module-intel", "威胁情报", "Threat intelligence")
 	if failing := f.IntelFailing; len(failing) > 0 {
-		return c.missing("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing),
+		return c.notMet("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing),
 			strings.Join(failing[:min(len(failing), 3)], ", ")).
 			withAdvice("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
 	}
@@ -122,19 +122,19 @@ func checkProbeAreas(f *facts) finding {
 		coverage.MAN:   {ZH: "城域网接入区", EN: "the metropolitan network"},
 		coverage.Cloud: {ZH: "政务云平台", EN: "the government cloud"},
 	}
-	own := f.coverage().Regions[0].Areas
+	ownAreas := f.coverage().Regions[0].Areas
 	var zh, en []string
-	for _, a := range own {
+	for _, a := range ownAreas {
 		if a.State != api.Met {
 			zh, en = append(zh, names[a.Area].ZH), append(en, names[a.Area].EN)
 		}
 	}
 	c := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集",
-		"each of %d areas has a probe that captures", len(own))
+		"each of %d areas has a probe that captures", len(ownAreas))
 	if len(zh) > 0 {
-		c = c.missing("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"),
+		c = c.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"),
 			strings.Join(en, ", "))
-		if !slices.ContainsFunc(own, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
+		if !slices.ContainsFunc(ownAreas, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
 			c.State = api.Unknown
 		}
 	}

@@ -16,7 +16,7 @@ import (
 const (
 	diskPercentMax         = 90
 	diskFreeMin            = 2 << 30
-	bufferMin              = 4_000_000
+	minUDPBufferBytes      = 4_000_000
 	maxClockOffset         = time.Second // audit timestamps are precise to the second
 	minCertificateValidity = 14 * day    // certificates that renew automatically do so much earlier
 	backupAgeMax           = 7 * day
@@ -44,7 +44,7 @@ func checkNTP(f *facts) finding {
 		c = c.metIf(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v",
 			f.clockError.Round(time.Millisecond))
 	default:
-		c = c.missing("未运行对时服务", "no service keeps the kernel's clock")
+		c = c.notMet("未运行对时服务", "no service keeps the kernel's clock")
 	}
 	return c.withAdvice("将 chrony 指向政务网授时服务器，用 chronyc tracking 核对",
 		"point chrony at the network's time server; check with: chronyc tracking")
@@ -75,7 +75,7 @@ func checkClockOffset(f *facts) finding {
 }
 
 func checkUDPBuffers(f *facts) finding {
-	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= bufferMin, "接收 %d kB，发送 %d kB",
+	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= minUDPBufferBytes, "接收 %d kB，发送 %d kB",
 		"%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
 	if f.rmem == 0 {
 		c = c.unknown("无法读取内核的上限", "the kernel's limits cannot be read from here")
@@ -100,11 +100,11 @@ func checkPrivileges(f *facts) finding {
 	c := newFinding("rights", "进程权限", "Process privileges")
 	switch names := strings.Join(lacking, " "); {
 	case names != "":
-		return c.missing("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
+		return c.notMet("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
 			withAdvice("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s",
 				names)
 	case f.root:
-		return c.missing("以 root 运行", "it runs as root").
+		return c.notMet("以 root 运行", "it runs as root").
 			withAdvice("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN",
 				"give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
 	}
@@ -114,7 +114,7 @@ func checkPrivileges(f *facts) finding {
 func checkFileModes(f *facts) finding {
 	c := newFinding("files", "文件权限", "File modes")
 	if f.exposedPath != "" {
-		return c.missing("其他账号可访问 %s", "other users have access to %s", f.exposedPath).withAdvice("执行 chmod go= %s",
+		return c.notMet("其他账号可访问 %s", "other users have access to %s", f.exposedPath).withAdvice("执行 chmod go= %s",
 			"chmod go= %s", f.exposedPath)
 	}
 	return c.metIf(true, "数据目录和密钥仅属主可读", "only their owner reads the data directory and the keys")
@@ -128,7 +128,7 @@ func checkVolumeEncryption(f *facts) finding {
 	case f.volume == "":
 		c = c.unknown("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
 	default:
-		c = c.missing("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文",
+		c = c.notMet("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文",
 			"%s is not on dm-crypt: unencrypted fields of the event store are in clear text", f.volume)
 	}
 	return c.withAdvice("将数据目录置于 LUKS 卷（sm4-xts-plain64），或出示存储层加密的证明",
@@ -155,12 +155,12 @@ func checkCertificates(f *facts) finding {
 func checkLinks(f *facts) finding {
 	c := newFinding("links", "级联链路", "Links")
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
-		return c.missing("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
+		return c.notMet("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
 	// Holder is the node of this site that maintains the link to the parent.
 	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
-		return c.missing("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
+		return c.notMet("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
 			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地",
 				"let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile",
 				strings.Join(p.Addrs, ", "))
@@ -172,7 +172,7 @@ func checkLinks(f *facts) finding {
 		}
 	}
 	if len(offline) > 0 {
-		return c.missing("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice(
+		return c.notMet("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice(
 			"在该站点执行 fengsui node doctor", "run fengsui node doctor there")
 	}
 	if p := f.Status.Parent; p != nil && !p.Connected {
@@ -183,14 +183,14 @@ func checkLinks(f *facts) finding {
 }
 
 func checkQuorum(f *facts) finding {
-	all := f.Status.Cluster.Nodes
-	alive := count(all, func(n api.NodeStatus) bool { return n.Alive })
-	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(all), "%d / %d 个节点在线",
-		"%d of %d are online", alive, len(all))
+	nodes := f.Status.Cluster.Nodes
+	alive := count(nodes, func(n api.NodeStatus) bool { return n.Alive })
+	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(nodes), "%d / %d 个节点在线",
+		"%d of %d are online", alive, len(nodes))
 	// The site has lost its quorum if no more than half of the voters are alive.
-	if 2*count(all, func(n api.NodeStatus) bool {
+	if 2*count(nodes, func(n api.NodeStatus) bool {
 		return n.Voter && n.Alive
-	}) <= count(all, func(n api.NodeStatus) bool { return n.Voter }) {
+	}) <= count(nodes, func(n api.NodeStatus) bool { return n.Voter }) {
 		return c.withAdvice("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover",
 			"that is no majority: "+api.QuorumAdvice)
 	}
@@ -232,7 +232,7 @@ func checkBackups(f *facts) finding {
 	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.LastBackup) <= backupAgeMax, "上次 %s，由 %s 备份",
 		"the last was at %s, by %s", formatMinute(last.LastBackup), last.Node)
 	if last.LastBackup.IsZero() {
-		c = c.missing("尚未备份", "none has been made yet")
+		c = c.notMet("尚未备份", "none has been made yet")
 	}
 	return c.withAdvice("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup",
 		"set backup.dir to another disk or machine, and run fengsui node backup")
@@ -246,6 +246,6 @@ func checkRedundancy(f *facts) finding {
 	if spare > 0 {
 		return c.metIf(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
 	}
-	return c.missing("仅 %d 个节点在线，无法容忍节点故障", "nodes online: %d, and none may fail", alive).
+	return c.notMet("仅 %d 个节点在线，无法容忍节点故障", "nodes online: %d, and none may fail", alive).
 		withAdvice("用 fengsui node invite 增加到三个节点", "bring the site to three nodes: fengsui node invite")
 }

@@ -80,7 +80,7 @@ func checkRoleAssigned(role user.Role, zh, en string) check {
 		if n := count(f.activeAccounts(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
 			return c.metIf(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
 		}
-		return c.missing("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色",
+		return c.notMet("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色",
 			"give somebody the role %s", role)
 	}
 }
@@ -102,7 +102,7 @@ func checkConsoleEncryption(f *facts) finding {
 	case !hasConsole:
 		return c
 	case f.config.Console.Plain:
-		return c.missing("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
+		return c.notMet("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
 			withAdvice("去掉 console.plain，或出示前置网关的加密配置",
 				"remove console.plain, or show how the gateway in front encrypts")
 	}
@@ -127,7 +127,7 @@ func checkConsoleClients(f *facts) finding {
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
 		return c.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
 	}
-	return c.missing("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice(
+	return c.notMet("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice(
 		"在 console.clients 中列出管理网段", "list the management networks in console.clients")
 }
 
@@ -148,7 +148,7 @@ func checkAuditChain(f *facts) finding {
 	c := newFinding("audit-chain", "审计记录逐条校验", "Audit verified line by line")
 	c.At = f.verifiedAt
 	if !f.audit.Valid {
-		return c.missing("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice(
+		return c.notMet("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice(
 			"保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
 	return c.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
@@ -167,7 +167,7 @@ func checkAuditReceipt(f *facts) finding {
 		}
 	}
 	if last.By == "" {
-		return c.missing("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路",
+		return c.notMet("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路",
 			"restore the link to the parent")
 	}
 	return c.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", last.By, last.Through)

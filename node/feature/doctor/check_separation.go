@@ -5,7 +5,7 @@ import "fengsui/node/auth/user"
 func checkSeparationOfDuties(f *facts) finding {
 	c := newFinding("separation", "三员分立", "Separation of duties")
 	if n := count(f.activeAccounts(), func(a user.Account) bool { return user.IsSoleOfficer(a.Roles) }); n > 0 {
-		return c.missing("%d 个账号兼任系统管理员和安全管理员：同一人可以开账号、改登录规则、下发策略、停止采集，无人复核，只能事后审计",
+		return c.notMet("%d 个账号兼任系统管理员和安全管理员：同一人可以开账号、改登录规则、下发策略、停止采集，无人复核，只能事后审计",
 			"accounts that are system and security administrator at once: %d; one person can make accounts, "+
 				"change login rules, issue policies and stop collection, and only the audit shows it",
 			n).

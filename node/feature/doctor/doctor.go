@@ -72,23 +72,23 @@ type DataLocation struct {
 
 // Doctor inspects one node. All exported fields are required.
 type Doctor struct {
-	Clock         *clockguard.Guard
-	Config        *config.Config
-	Version       string
-	DataLocations []DataLocation
-	Signer        journal.Signer
-	Expires       func() time.Time // expiry of the node's certificate
-	Node          func(context.Context) (Node, error)
-	Peer          func(ctx context.Context, node string) (api.Vitals, error)
-	VerifyAudit   func(context.Context) (api.AuditProof, error)
-	AddSensor     func(*api.Vitals)
+	Clock           *clockguard.Guard
+	Config          *config.Config
+	Version         string
+	DataLocations   []DataLocation
+	Signer          journal.Signer
+	Expires         func() time.Time // expiry of the node's certificate
+	Node            func(context.Context) (Node, error)
+	Peer            func(ctx context.Context, node string) (api.Vitals, error)
+	VerifyAudit     func(context.Context) (api.AuditProof, error)
+	AddSensorVitals func(*api.Vitals)
 
 	sizes             cached[[]api.Stored]
 	verificationCache cached[verifications]
 
-	mu          sync.Mutex
-	busy, ticks uint64 // CPU counters at the last sample
-	cpu         float64
+	mu                            sync.Mutex
+	lastBusyTicks, lastTotalTicks uint64 // CPU counters at the last sample
+	cpuPercent                    float64
 }
 
 // cached holds a value with a TTL. Only one caller at a time recomputes it.
@@ -131,15 +131,15 @@ func (d *Doctor) Vitals() api.Vitals {
 		v.LastBackup = backups[0].At
 	}
 	v.ClockTrusted = d.Clock.Trusted()
-	d.AddSensor(&v)
+	d.AddSensorVitals(&v)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if busy, ticks := processorTicks(system); ticks >= d.ticks+ticksMin {
-		d.cpu = percent(busy-d.busy, ticks-d.ticks)
-		d.busy = busy
-		d.ticks = ticks
+	if busy, ticks := processorTicks(system); ticks >= d.lastTotalTicks+ticksMin {
+		d.cpuPercent = percent(busy-d.lastBusyTicks, ticks-d.lastTotalTicks)
+		d.lastBusyTicks = busy
+		d.lastTotalTicks = ticks
 	}
-	v.CPU = d.cpu
+	v.CPU = d.cpuPercent
 	v.Clock = time.Now()
 	return v
 }

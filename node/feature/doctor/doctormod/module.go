@@ -99,15 +99,15 @@ func (m *Module) open(h *module.Host) error {
 	c := m.Config
 	dataPath := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config:      c,
-		Version:     m.Version,
-		Signer:      m.Signer(),
-		Node:        m.collectNodeFacts,
-		Peer:        m.fetchVitals,
-		VerifyAudit: m.records.VerifyAudit,
-		AddSensor:   m.addSensorVitals,
-		Clock:       m.Clock,
-		Expires:     func() time.Time { return m.Cred.Certificate().NotAfter() },
+		Config:          c,
+		Version:         m.Version,
+		Signer:          m.Signer(),
+		Node:            m.collectNodeFacts,
+		Peer:            m.fetchVitals,
+		VerifyAudit:     m.records.VerifyAudit,
+		AddSensorVitals: m.addSensorVitals,
+		Clock:           m.Clock,
+		Expires:         func() time.Time { return m.Cred.Certificate().NotAfter() },
 		DataLocations: []doctor.DataLocation{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
 			{Kind: "archive", Days: c.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
