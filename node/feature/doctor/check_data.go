@@ -12,6 +12,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
+// checkAlgorithms reports the result of comparing the SM algorithms with a second implementation. Like every check, it
+// gives each text in Chinese and then in English, followed by the format arguments of both.
 func checkAlgorithms(f *facts) finding {
 	c := newFinding("algorithms", "算法正确性自检", "Algorithm self-test")
 	c.At = f.verifiedAt
@@ -62,6 +64,7 @@ func checkChannel(f *facts) finding {
 			"nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", thirdParty).
 			withAdvice("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
+	// There is one link to each other node of the site, to each child, and to the parent.
 	links := len(f.Status.Cluster.Nodes) - 1 + len(f.Tree.Children)
 	if f.Status.Parent != nil {
 		links++
@@ -70,6 +73,7 @@ func checkChannel(f *facts) finding {
 }
 
 func checkEncryptionAtRest(f *facts) finding {
+	// Seal lists the kinds of fields that the event store encrypts.
 	encryptedKinds := f.config.Store.Seal
 	return newFinding("sealed", "重要数据加密存储", "Important data is encrypted").
 		metIf(slices.Contains(encryptedKinds, "credential") && slices.Contains(encryptedKinds, "identity") &&

@@ -11,15 +11,16 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// moduleChecks returns the checks for the seven functional modules of T/DSAG 003 §5.1.
+// moduleChecks returns the checks for the seven functional modules of T/DSAG 003 §5.1. Each check gives its texts in
+// Chinese and then in English.
 func moduleChecks() []check {
 	return []check{
 		collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule,
 	}
 }
 
-// moduleOf returns the functional module of a health check or a blind spot. The default is security management, which
-// includes monitoring the system itself.
+// moduleOf returns the functional module of a health check or a blind spot (a reason why the node may miss attacks).
+// The default is security management, which includes monitoring the system itself.
 func moduleOf(id string) string {
 	switch id {
 	case "capture", "inputs", blindspot.NoSource, blindspot.NoTraffic:
@@ -122,6 +123,7 @@ func checkProbeAreas(f *facts) finding {
 		coverage.MAN:   {ZH: "城域网接入区", EN: "the metropolitan network"},
 		coverage.Cloud: {ZH: "政务云平台", EN: "the government cloud"},
 	}
+	// The first region is this site's own.
 	ownAreas := f.coverage().Regions[0].Areas
 	var zh, en []string
 	for _, a := range ownAreas {
@@ -134,6 +136,7 @@ func checkProbeAreas(f *facts) finding {
 	if len(zh) > 0 {
 		c = c.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"),
 			strings.Join(en, ", "))
+		// If no area is known to lack a probe, the state is only unknown.
 		if !slices.ContainsFunc(ownAreas, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
 			c.State = api.Unknown
 		}

@@ -74,6 +74,7 @@ func checkClockOffset(f *facts) finding {
 		withAdvice("各节点与上级使用同一授时源", "give all nodes and the parent the same source of time")
 }
 
+// checkUDPBuffers checks the kernel's limits on receive (rmem) and send (wmem) buffers.
 func checkUDPBuffers(f *facts) finding {
 	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= minUDPBufferBytes, "接收 %d kB，发送 %d kB",
 		"%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
@@ -86,6 +87,7 @@ func checkUDPBuffers(f *facts) finding {
 
 func checkPrivileges(f *facts) finding {
 	var lacking []string
+	// The node needs the right to capture if the configuration names an interface, or if an interface cannot be opened.
 	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
 		// an interface added since the configuration was loaded
 		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool {
@@ -154,6 +156,7 @@ func checkCertificates(f *facts) finding {
 
 func checkLinks(f *facts) finding {
 	c := newFinding("links", "级联链路", "Links")
+	// Advice is set if the cause of a missing link is known.
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
 		return c.notMet("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)

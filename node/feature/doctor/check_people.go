@@ -12,6 +12,7 @@ import (
 // site inspects them.
 func (f *facts) activeAccounts() []user.Account {
 	return slices.DeleteFunc(slices.Clone(f.Accounts), func(a user.Account) bool {
+		// Stopped is the reason why an account is disabled, and Until is its expiry time.
 		return a.Stopped != "" || a.Source == user.SourceAbove || !a.Until.IsZero() && a.Until.Before(f.now)
 	})
 }
@@ -65,7 +66,8 @@ func checkSMFactors(f *facts) finding {
 }
 
 func checkUnusedAccounts(f *facts) finding {
-	// Unused means that the account is already locked for inactivity.
+	// Unused means that the account is already locked for inactivity. Count the others that were neither used nor
+	// created in the last 90 days.
 	stale := count(f.activeAccounts(), func(a user.Account) bool {
 		return !a.Unused && f.now.Sub(a.Seen) > 90*day && f.now.Sub(a.Made) > 90*day
 	})
@@ -154,6 +156,7 @@ func checkAuditChain(f *facts) finding {
 	return c.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
 }
 
+// checkAuditReceipt checks that the parent has signed a receipt for this site's audit trail.
 func checkAuditReceipt(f *facts) finding {
 	c := newFinding("audit-receipt", "上级签收审计", "Audit anchored above")
 	if f.Status.Parent == nil {

@@ -112,12 +112,13 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 	return c.value, nil
 }
 
-// Vitals returns the state of this node's machine. CPU use is averaged since the previous sample or, on the first call,
-// since boot.
+// Vitals returns the resource use and other basic state of this node's machine. CPU use is averaged since the previous
+// sample or, on the first call, since boot.
 func (d *Doctor) Vitals() api.Vitals {
 	const ticksMin = 100 // fewer ticks are too imprecise
 	system := os.DirFS("/")
 	m := machine{dir: d.Config.Data}
+	// askKernel fills in the disk usage, among other facts.
 	m.askKernel()
 	v := api.Vitals{
 		Node:              d.Config.Node,
@@ -224,7 +225,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	return out, err
 }
 
-// Compliance evaluates every clause.
+// Compliance evaluates every clause of the supported security standards.
 func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
 	f, err := d.gatherFacts(ctx)
 	if err != nil {

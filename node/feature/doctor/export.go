@@ -29,6 +29,7 @@ type report struct {
 	Sections              []section
 }
 
+// section is the table of one standard's clauses. Sum is its one-line summary.
 type section struct {
 	Title, Sum string
 	Rows       [][]string
@@ -64,6 +65,7 @@ func Summarize(s api.Standard) api.Wording {
 		strings.Join(hardware, "; "))
 }
 
+// reportOf builds the report for one standard, or for all if standard is "".
 func reportOf(c api.Compliance, standard, language string) report {
 	r := report{
 		Language: language,
@@ -122,6 +124,7 @@ func (d *Doctor) Export(ctx context.Context, r api.ComplianceRequest) (api.Compl
 	}
 	text, err := sign(file.String(), c.At, d.Signer)
 	return api.ComplianceFile{
+		// The first 10 characters of the time are the date.
 		Name: fmt.Sprintf("compliance-%s-%.10s.%s", c.Site, formatMinute(c.At), r.Format),
 		Text: text,
 	}, err
