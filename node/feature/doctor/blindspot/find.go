@@ -30,15 +30,15 @@ const (
 
 // Facts is the state of a node from which blind spots are derived.
 type Facts struct {
-	Now, Started time.Time
-	Capture      []api.CaptureStatus
-	Health       map[string]sensor.Health // health of each source in Capture, by name
-	Interfaces   []net.Interface          // the machine's interfaces; nil = unknown
-	Inputs       []api.InputStatus
-	Detection    api.Detection
-	Children     bool          // sites below report to this one
-	Siblings     bool          // another node of the site has a source
-	Reach        *notify.Reach // nil = this node sends no notifications, as at a probe
+	Now, Started     time.Time
+	Capture          []api.CaptureStatus
+	Health           map[string]sensor.Health // health of each source in Capture, by name
+	Interfaces       []net.Interface          // the machine's interfaces; nil = unknown
+	Inputs           []api.InputStatus
+	Detection        api.Detection
+	HasChildren      bool          // sites below report to this one
+	SiblingHasSource bool          // another node of the site has a source
+	Notifications    *notify.Reach // nil = this node sends no notifications, as at a probe
 }
 
 // HasSource reports whether a node has a source of packets or logs that has not finished.
@@ -82,7 +82,7 @@ func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, 
 // needsNoSource reports whether the node has no source and needs none, because child sites or other nodes of its site
 // have one.
 func (f *Facts) needsNoSource() bool {
-	return !HasSource(f.Capture, f.Inputs) && (f.Children || f.Siblings)
+	return !HasSource(f.Capture, f.Inputs) && (f.HasChildren || f.SiblingHasSource)
 }
 
 func (f *Facts) sourceSpots() []api.BlindSpot {
@@ -97,10 +97,10 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 			"add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
 	}
 	switch {
-	case f.Siblings:
+	case f.SiblingHasSource:
 		s.Severity = api.SeverityNote
 		s.Detail = wordingf("本节点不采集，由本站点的其他节点采集", "this node has none; other nodes of the site do")
-	case f.Children:
+	case f.HasChildren:
 		s.Severity = api.SeverityNote
 		s.Detail = wordingf("本节点不采集，只接收下级的告警", "this node has none; it receives the alerts of the sites below")
 	}
@@ -136,7 +136,7 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 	switch {
 	// Having no rules is only a note on a node that merely receives alerts from child sites. On any other node, the
 	// next case keeps the blind spot as noRules made it.
-	case CountRules(d) == 0 && f.needsNoSource() && !f.Siblings:
+	case CountRules(d) == 0 && f.needsNoSource() && !f.SiblingHasSource:
 		s.Severity = api.SeverityNote
 	case CountRules(d) == 0:
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
@@ -274,7 +274,7 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 }
 
 func (f *Facts) notificationSpots() (list []api.BlindSpot) {
-	r := f.Reach
+	r := f.Notifications
 	if r == nil {
 		return nil
 	}

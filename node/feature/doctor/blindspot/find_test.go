@@ -14,12 +14,12 @@ import (
 func well() Facts {
 	now := time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
 	return Facts{
-		Now:       now,
-		Started:   now.Add(-time.Hour),
-		Detection: api.Detection{Signatures: 10, Sigma: 2},
-		Reach:     &notify.Reach{OnDuty: true, Channels: 1, Deliveries: 1},
-		Capture:   []api.CaptureStatus{{Name: "eth1", Kind: "interface", State: "running", Packets: 9}},
-		Health:    map[string]sensor.Health{"eth1": {Since: now.Add(-time.Hour), LastPacket: now, LastTCP: now}},
+		Now:           now,
+		Started:       now.Add(-time.Hour),
+		Detection:     api.Detection{Signatures: 10, Sigma: 2},
+		Notifications: &notify.Reach{OnDuty: true, Channels: 1, Deliveries: 1},
+		Capture:       []api.CaptureStatus{{Name: "eth1", Kind: "interface", State: "running", Packets: 9}},
+		Health:        map[string]sensor.Health{"eth1": {Since: now.Add(-time.Hour), LastPacket: now, LastTCP: now}},
 	}
 }
 
@@ -57,18 +57,18 @@ func TestFind(t *testing.T) {
 	}{
 		"all is well": {func(*Facts) {}, ""},
 		"new": {
-			func(f *Facts) { *f = Facts{Reach: &notify.Reach{}} },
+			func(f *Facts) { *f = Facts{Notifications: &notify.Reach{}} },
 			"no_source blind, no_rules blind, no_notification blind, nobody_on_duty blind",
 		},
 		"a file that has ended": {
 			func(f *Facts) { f.Capture[0].Kind, f.Capture[0].State = "pcap", "done" }, "no_source blind",
 		},
 		"a city": {
-			func(f *Facts) { f.Capture, f.Children, f.Detection = nil, true, api.Detection{} },
+			func(f *Facts) { f.Capture, f.HasChildren, f.Detection = nil, true, api.Detection{} },
 			"no_source note, no_rules note",
 		},
-		"a second node": {func(f *Facts) { f.Capture, f.Siblings = nil, true }, "no_source note"},
-		"a probe":       {func(f *Facts) { f.Reach = nil }, ""},
+		"a second node": {func(f *Facts) { f.Capture, f.SiblingHasSource = nil, true }, "no_source note"},
+		"a probe":       {func(f *Facts) { f.Notifications = nil }, ""},
 		"indicators alone": {
 			func(f *Facts) { f.Detection = api.Detection{Indicators: 5, Builtin: api.BuiltinOn} },
 			"no_rules blind",
@@ -89,8 +89,8 @@ func TestFind(t *testing.T) {
 		},
 		"a quiet input besides":  {func(f *Facts) { f.Inputs = syslog }, "no_traffic warning"},
 		"a quiet input alone":    {func(f *Facts) { f.Capture, f.Inputs = nil, syslog }, "no_traffic blind"},
-		"a robot and no roster":  {func(f *Facts) { f.Reach.OnDuty = false }, "nobody_on_duty warning"},
-		"SMS and no number":      {func(f *Facts) { f.Reach.Deliveries = 0 }, "no_notification blind"},
+		"a robot and no roster":  {func(f *Facts) { f.Notifications.OnDuty = false }, "nobody_on_duty warning"},
+		"SMS and no number":      {func(f *Facts) { f.Notifications.Deliveries = 0 }, "no_notification blind"},
 		"a few wrong checksums":  {fault(pipeline.FaultBadChecksum, 30, 100_000, false), ""},
 		"wrong checksums":        {fault(pipeline.FaultBadChecksum, 416, 422, false), "bad_checksum blind"},
 		"offload":                {fault(pipeline.FaultOffload, 416, 422, true), "checksum_offload note"},

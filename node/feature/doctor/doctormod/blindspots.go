@@ -69,13 +69,13 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
 	f.Inputs = m.collector.InputsStatus()
 	f.Detection = m.detection.Status()
-	f.Siblings = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
+	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
 	children, _ := m.tree.Sites(ctx) // an unreadable ledger fails its own health check
-	f.Children = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
+	f.HasChildren = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {
-		f.Reach = &reach
+		f.Notifications = &reach
 	}
 	return blindspot.Find(f)
 }
