@@ -12,7 +12,8 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-// Kinds of blind spots, besides those of pipeline.FaultKind.
+// Kinds of blind spots, besides those of pipeline.FaultKind. A blind spot is a reason why a node may miss attacks, or
+// fail to tell anyone about them.
 const (
 	NoSource       = "no_source"
 	NoRules        = "no_rules"
@@ -38,7 +39,7 @@ type Facts struct {
 	Detection        api.Detection
 	HasChildren      bool          // sites below report to this one
 	SiblingHasSource bool          // another node of the site has a source
-	Notifications    *notify.Reach // nil = this node sends no notifications, as at a probe
+	Notifications    *notify.Reach // who would be notified of an alert; nil = this node sends no notifications, as at a probe
 }
 
 // HasSource reports whether a node has a source of packets or logs that has not finished.
@@ -111,6 +112,7 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 // threats.
 func CountRules(d api.Detection) int {
 	n := d.Signatures + d.Sigma + d.Scenarios
+	// The web attack detector counts as one rule.
 	if d.Web {
 		n++
 	}
@@ -122,6 +124,7 @@ func noRules(d api.Detection) api.BlindSpot {
 		ID: NoRules, Severity: api.SeverityBlind, Title: wordingf("无生效的检测规则", "No detection rules in force"),
 		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效",
 			"no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
+		// The advice depends on whether built-in detection is on.
 		Advice: map[bool]api.Wording{
 			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集",
 				"switch on built-in detection (fengsui builtin on), or issue a rule set"),
@@ -265,6 +268,7 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 		return s, false
 	case in.Lines == 0:
 		s.Detail = wordingf("启动以来未收到日志", "no line has arrived since it started")
+	// Count is the number of senders, and Silent lists those that have stopped.
 	case in.SenderCount > 0 && len(in.Silent) >= in.SenderCount:
 		s.Detail = wordingf("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.SenderCount)
 	default:
