@@ -48,20 +48,20 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			if *lang != "zh" && *lang != "en" {
 				return command.Usagef("--lang %s: want zh or en", *lang)
 			}
-			v := doctorRun{e, f, *lang}
+			run := doctorRun{e, f, *lang}
 			if *verify != "" {
-				return v.verify(*verify)
+				return run.verify(*verify)
 			}
 			c, err := f.Client()
 			switch {
 			case err != nil:
 				return err
 			case *export != "":
-				return v.export(ctx, c, *export)
+				return run.export(ctx, c, *export)
 			case *compliance:
-				return v.compliance(ctx, c)
+				return run.compliance(ctx, c)
 			}
-			return v.diagnose(ctx, c, *modules)
+			return run.diagnose(ctx, c, *modules)
 		},
 	}
 }
