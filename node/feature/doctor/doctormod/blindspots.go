@@ -19,6 +19,7 @@ import (
 // such role, and are assumed to have a source.
 const roleIdle = "idle"
 
+// role returns the role that this node gossips: "voter" if it has a source of packets or logs, and roleIdle otherwise.
 func (m *Module) role() string {
 	if blindspot.HasSource(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
 		return "voter"
@@ -74,6 +75,7 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	})
 	children, _ := m.tree.Sites(ctx) // an unreadable ledger fails its own health check
 	f.HasChildren = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
+	// reach describes who would be notified of an alert.
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {
 		f.Notifications = &reach
 	}

@@ -140,6 +140,7 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 	return exitErr
 }
 
+// printLine prints three aligned columns: the verdict for a state, a name, and a text.
 func (r doctorRun) printLine(state, name string, w api.Wording) {
 	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang),
 		max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))

@@ -1,4 +1,5 @@
-// Package doctormod diagnoses the node, names its blind spots, and tests the path of an alert.
+// Package doctormod diagnoses the node, lists its blind spots (the reasons why it may miss attacks), and tests the path
+// of an alert.
 package doctormod
 
 import (
@@ -54,9 +55,10 @@ type Module struct {
 
 	node    api.Node
 	Service *doctor.Doctor
-	feeds   *inputstats.Watch
-	tester  *selftest.Tester
-	areas   *coverage.Assignments
+	// feeds tracks the statistics of capture sources and log inputs.
+	feeds  *inputstats.Watch
+	tester *selftest.Tester
+	areas  *coverage.Assignments
 }
 
 // New returns the module, not yet open.
@@ -199,6 +201,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
+	// Learning counts the scenarios in force that learn baselines.
 	out.LearningScenarios = m.detection.Watch.Learning()
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
@@ -217,6 +220,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 		out.IntelFailing = []string{err.Error()}
 	}
 	for _, s := range sources {
+		// Only the sources that this site manages itself count. A silent source no longer updates.
 		if s.Mine && (s.Error != "" || s.Silent) {
 			out.IntelFailing = append(out.IntelFailing, s.Name)
 		}
