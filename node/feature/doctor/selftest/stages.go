@@ -25,7 +25,7 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-const rule = `alert http any any -> any any (msg:"[TEST] Fengsui self-test: no attack"; flow:established,to_server; http.uri; content:"/fengsui-selftest/"; ` +
+const testRule = `alert http any any -> any any (msg:"[TEST] Fengsui self-test: no attack"; flow:established,to_server; http.uri; content:"/fengsui-selftest/"; ` +
 	`priority:1; sid:1; rev:1;)`
 
 const (
@@ -45,7 +45,7 @@ func internalFailure(err error) outcome {
 // detect returns the record of the test alert, or nil if none was raised. For a node without rules the stage fails, but
 // the test continues.
 func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, outcome) {
-	a, err := t.raise(id)
+	a, err := t.raiseTestAlert(id)
 	if err != nil {
 		return nil, internalFailure(err)
 	}
@@ -73,10 +73,10 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	}
 }
 
-// raise runs the test session through a pipeline and returns its alert. The session uses addresses reserved for
+// raiseTestAlert runs the test session through a pipeline and returns its alert. The session uses addresses reserved for
 // documentation.
-func (t *Tester) raise(id journal.ID) (found *alert.Alert, err error) {
-	set, refused := signature.Compile([]signature.Source{{Name: "selftest", Text: rule}}, signature.Options{})
+func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
+	set, refused := signature.Compile([]signature.Source{{Name: "selftest", Text: testRule}}, signature.Options{})
 	if len(refused) > 0 {
 		return nil, fmt.Errorf("the test rule was refused: %s", refused[0].Reason)
 	}
