@@ -73,8 +73,8 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	}
 }
 
-// raiseTestAlert runs the test session through a pipeline and returns its alert. The session uses addresses reserved for
-// documentation.
+// raiseTestAlert runs the test session through a pipeline and returns its alert. The session uses addresses reserved
+// for documentation.
 func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	set, refused := signature.Compile([]signature.Source{{Name: "selftest", Text: testRule}}, signature.Options{})
 	if len(refused) > 0 {
@@ -99,6 +99,7 @@ func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	return found, nil
 }
 
+// commit is the stage that writes the test record to the site's ledger.
 func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	var job ingest.Job
 	if err := t.Intake.Put(ctx, ingest.Record{Class: wire.ClassAlarm, Record: *r}, &job); err == nil {
@@ -124,6 +125,8 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	}
 }
 
+// notify is the stage that sends a test notification the way a real alert would go, and waits until every delivery has
+// been attempted.
 func (t *Tester) notify(ctx context.Context, id string) outcome {
 	if t.Notifier == nil {
 		return outcome{
@@ -131,6 +134,7 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 			detail: wordingf("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people"),
 		}
 	}
+	// reach counts the channels for alerts, and the deliveries that an alert would cause now.
 	reach, err := t.Notifier.Reach()
 	if err != nil {
 		return internalFailure(err)
@@ -217,6 +221,8 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	targetByEpoch := map[uint32]uint64{}
 	var err error
 	arrived := pollUntil(ctx, func() bool {
+		// A balance gives the number of records that a stream has produced, and how many of them the parent has yet to
+		// acknowledge.
 		var balances api.Balances
 		balances, err = t.Balance(ctx)
 		if err != nil {
