@@ -30,22 +30,22 @@ type File struct {
 
 // Sighting is one occurrence of a file.
 type Sighting struct {
-	At    time.Time `json:"at"`
-	Name  string    `json:"name"`
-	From  string    `json:"from" enum:"traffic,mail,host,person"`
-	Where string    `json:"where,omitempty"`
+	At     time.Time `json:"at"`
+	Name   string    `json:"name"`
+	Origin string    `json:"from" enum:"traffic,mail,host,person"`
+	Where  string    `json:"where,omitempty"`
 }
 
 // Summary is a file's entry in a list.
 type Summary struct {
-	SHA256    string          `json:"sha256"`
-	Verdict   string          `json:"verdict"`
-	Score     int             `json:"score"`
-	Family    string          `json:"family,omitempty"`
-	Why       specimen.Reason `json:"why,omitzero"`
-	Size      int             `json:"size"`
-	TimesSeen int             `json:"seen"`
-	Last      Sighting        `json:"last"`
+	SHA256     string          `json:"sha256"`
+	Verdict    string          `json:"verdict"`
+	Score      int             `json:"score"`
+	Family     string          `json:"family,omitempty"`
+	MainReason specimen.Reason `json:"why,omitzero"`
+	Size       int             `json:"size"`
+	TimesSeen  int             `json:"seen"`
+	Last       Sighting        `json:"last"`
 
 	tlsh string // TLSH hash of the outermost part that has one
 }
@@ -76,14 +76,14 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 		return
 	}
 	s := Summary{
-		SHA256:    it.Key,
-		Verdict:   r.Verdict,
-		Score:     r.Score,
-		Family:    r.Family,
-		Why:       r.MainReason(),
-		Size:      r.Parts[0].Size,
-		TimesSeen: f.TimesSeen,
-		Last:      f.Sightings[0],
+		SHA256:     it.Key,
+		Verdict:    r.Verdict,
+		Score:      r.Score,
+		Family:     r.Family,
+		MainReason: r.MainReason(),
+		Size:       r.Parts[0].Size,
+		TimesSeen:  f.TimesSeen,
+		Last:       f.Sightings[0],
 	}
 	for _, p := range r.Parts {
 		s.tlsh = cmp.Or(s.tlsh, p.TLSH)

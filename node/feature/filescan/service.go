@@ -49,7 +49,7 @@ const (
 // Sample is a file waiting to be analysed.
 type Sample struct {
 	Name     string
-	From     string
+	Origin   string
 	Where    string // the host's name, or the protocol
 	Src, Dst netip.AddrPort
 	Data     []byte
@@ -135,7 +135,7 @@ func (svc *Service) Offer(s Sample) bool {
 // within its limits.
 func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
 	fits := svc.queuedBytes.Add(int64(n*len(s.Data))) <= queueBytesMax
-	if s.From != FromHost {
+	if s.Origin != FromHost {
 		return fits
 	}
 	svc.mu.Lock()
@@ -159,7 +159,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			if err != nil && ctx.Err() == nil {
 				svc.Missed.Add(1)
 				if !failing {
-					svc.cfg.Logger.Error("a file was not analyzed", "from", s.From, "error", err)
+					svc.cfg.Logger.Error("a file was not analyzed", "from", s.Origin, "error", err)
 				}
 			}
 			failing = err != nil
@@ -176,7 +176,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	case <-ctx.Done():
 		return File{}, ctx.Err()
 	}
-	if err := s.load(); err != nil {
+	if err := s.loadData(); err != nil {
 		return File{}, err
 	}
 	now, traits, part := time.Now(), *svc.traitPolicies.Load(), specimen.Describe(s.Name, s.Data)
@@ -186,7 +186,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	}
 	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
-	if s.From == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
+	if s.Origin == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
 		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
 		if err != nil {
@@ -205,13 +205,13 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	f.FirstSeen = cmp.Or(f.FirstSeen, now)
 	f.TimesSeen = f.TimesSeen + 1
 	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
-	if s.From != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
+	if s.Origin != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
 		svc.cfg.Raise(s.alert(f.SHA256, &report))
 	}
 	return f, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(f.SHA256, f))
 }
 
-func (s *Sample) load() error {
+func (s *Sample) loadData() error {
 	if s.Open == nil {
 		return nil
 	}
@@ -228,7 +228,7 @@ func (s *Sample) sighting(at time.Time, name string) Sighting {
 	if s.Src.IsValid() {
 		where = fmt.Sprintf("%s %s → %s", s.Where, s.Src.Addr(), s.Dst)
 	}
-	return Sighting{At: at, Name: name, From: s.From, Where: where}
+	return Sighting{At: at, Name: name, Origin: s.Origin, Where: where}
 }
 
 func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
@@ -252,7 +252,7 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 		Dst:       s.Dst,
 		Metadata:  map[string][]string{"title_zh": {zh + mainReason.ZH}},
 	}
-	if s.From == FromHost {
+	if s.Origin == FromHost {
 		a.Entity = "host:" + s.Where
 	} else {
 		a.AppProto = s.Where

@@ -33,10 +33,10 @@ func TestAFileIsJudgedOnceAndAgainByNewKnowledge(t *testing.T) {
 	comes := func(verdict string, judged uint64, raised int) {
 		t.Helper()
 		f, err := b.Analyze(t.Context(), Sample{
-			Name:  "a.sh",
-			From:  FromHost,
-			Where: "web1",
-			Data:  []byte("echo grey fox"),
+			Name:   "a.sh",
+			Origin: FromHost,
+			Where:  "web1",
+			Data:   []byte("echo grey fox"),
 		})
 		if err != nil || f.Report.Verdict != verdict || b.Analyzed.Load() != judged || len(alerts) != raised {
 			t.Fatalf("%+v, %v; judged %d, raised %d", f, err, b.Analyzed.Load(), len(alerts))
@@ -82,9 +82,9 @@ func TestOneHostCannotFillTheQueue(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range queueMax {
-		b.Offer(Sample{From: FromHost, Where: "liar"})
+		b.Offer(Sample{Origin: FromHost, Where: "liar"})
 	}
-	if !b.Offer(Sample{From: FromHost, Where: "honest"}) {
+	if !b.Offer(Sample{Origin: FromHost, Where: "honest"}) {
 		t.Error("another host's file finds no room")
 	}
 }

@@ -52,7 +52,7 @@ func TestFilesOfTrafficAndMailAreJudged(t *testing.T) {
 	w.until("the script is clean, and the attachment an alert by each of three protocols", func() error {
 		page, alerts := sure(filescanmod.ListSamples(t.Context(), n.Client,
 			filescan.Filter{Verdict: "malicious"})), sure(n.Alerts(t.Context(), api.AlertFilter{})).Alerts
-		if page.Verdicts["clean"] != 1 || page.Total != 1 || page.Files[0].Last.From != filescan.FromMail ||
+		if page.Verdicts["clean"] != 1 || page.Total != 1 || page.Files[0].Last.Origin != filescan.FromMail ||
 			len(alerts) != 3 || alerts[0].Indicator != page.Files[0].SHA256 || alerts[0].DestIP != "10.0.0.6" {
 			return fmt.Errorf("%+v, %+v", page, alerts)
 		}

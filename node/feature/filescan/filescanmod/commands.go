@@ -157,10 +157,10 @@ func fileListCommand() command.Command {
 						s.SHA256[:12],
 						command.Word(s.Verdict),
 						command.FormatTime(s.Last.At),
-						command.Word(s.Last.From),
+						command.Word(s.Last.Origin),
 						s.TimesSeen,
 						s.Last.Name,
-						api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang()),
+						api.Wording{ZH: cmp.Or(s.MainReason.ZH, s.MainReason.EN), EN: s.MainReason.EN}.In(e.Lang()),
 					}
 				})
 		},
@@ -191,7 +191,7 @@ func fileShowCommand() command.Command {
 			var lines []any
 			for _, s := range file.Sightings {
 				lines = append(lines,
-					"seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.From), s.Where, s.Name}, " "))
+					"seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.Origin), s.Where, s.Name}, " "))
 			}
 			for _, s := range file.Similar {
 				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))

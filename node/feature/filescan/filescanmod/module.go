@@ -94,11 +94,11 @@ func (m *Module) offerStoredFile(s file.Sighting) {
 		from = filescan.FromMail
 	}
 	m.Service.Offer(filescan.Sample{
-		Name:  s.Name,
-		From:  from,
-		Where: s.Protocol,
-		Src:   s.Src,
-		Dst:   s.Dst,
-		Open:  func() (io.ReadCloser, error) { return m.sensor.FileStore.Open(s.Digest) },
+		Name:   s.Name,
+		Origin: from,
+		Where:  s.Protocol,
+		Src:    s.Src,
+		Dst:    s.Dst,
+		Open:   func() (io.ReadCloser, error) { return m.sensor.FileStore.Open(s.Digest) },
 	})
 }

@@ -59,9 +59,9 @@ func sampleRoutes(r *api.Router, scanner *filescan.Service) {
 		Summary:     "Have a file judged",
 	}, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
 		return toAPIProblem(scanner.Analyze(ctx, filescan.Sample{
-			Name: in.Body.Name,
-			From: filescan.FromPerson,
-			Data: in.Body.Content,
+			Name:   in.Body.Name,
+			Origin: filescan.FromPerson,
+			Data:   in.Body.Content,
 		}))
 	})
 }

@@ -79,7 +79,7 @@ func (m *Module) open(h *module.Host) (err error) {
 			return list
 		},
 		Sample: func(host string, s *protocol.Sample) {
-			m.files.Service.Offer(filescan.Sample{Name: s.Path, From: "host", Where: host, Data: s.Content})
+			m.files.Service.Offer(filescan.Sample{Name: s.Path, Origin: "host", Where: host, Data: s.Content})
 		},
 	}
 	cfg.AcceptsEvents = func() bool { return m.collector.AgentInput() != nil }
