@@ -18,14 +18,15 @@ var ErrUnknown = errors.New("no file with that SHA-256 was analyzed at this site
 
 // File is a site's stored report and sightings for one file.
 type File struct {
-	SHA256       string          `json:"sha256"`
-	Report       specimen.Report `json:"report"`
-	AnalyzedAt   time.Time       `json:"judged"`
-	TraitsDigest string          `json:"knowledge" doc:"a digest of the documents by which it was judged"`
-	FirstSeen    time.Time       `json:"first"`
-	TimesSeen    int             `json:"seen"`
-	Sightings    []Sighting      `json:"sightings" doc:"the last ten, the newest first"`
-	Similar      []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
+	SHA256     string          `json:"sha256"`
+	Report     specimen.Report `json:"report"`
+	AnalyzedAt time.Time       `json:"judged"`
+	// TraitsDigest identifies the traits (the rules for analysing files) that produced the report.
+	TraitsDigest string     `json:"knowledge" doc:"a digest of the documents by which it was judged"`
+	FirstSeen    time.Time  `json:"first"`
+	TimesSeen    int        `json:"seen"`
+	Sightings    []Sighting `json:"sightings" doc:"the last ten, the newest first"`
+	Similar      []Summary  `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
 // Sighting is one occurrence of a file.
@@ -60,13 +61,17 @@ type Filter struct {
 
 // Page is one page of files, most recently seen first.
 type Page struct {
-	Files    []Summary      `json:"files"`
-	Total    int            `json:"total"`
+	Files []Summary `json:"files"`
+	Total int       `json:"total"`
+	// Verdicts counts all files by verdict, regardless of the filter.
 	Verdicts map[string]int `json:"verdicts" doc:"of all files"`
-	Traffic  bool           `json:"traffic" doc:"this node judges files of traffic and mail"`
-	Missed   uint64         `json:"missed" doc:"files that this node could not judge since its start"`
+	// Traffic reports whether this node analyses files from traffic and mail. Missed counts the files that it could not
+	// analyse since it started.
+	Traffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
+	Missed  uint64 `json:"missed" doc:"files that this node could not judge since its start"`
 }
 
+// updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting.
 func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()

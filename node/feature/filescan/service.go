@@ -108,6 +108,7 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Compare(a.Key.String(), b.Key.String())
 	}) {
+		// Accept a policy only if it compiles together with those accepted before it.
 		if combined, err := specimen.CompileTraits(append(texts, string(d.Body))...); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
@@ -179,6 +180,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	if err := s.loadData(); err != nil {
 		return File{}, err
 	}
+	// Describe returns the basic facts of a file, such as its digest, without analysing it.
 	now, traits, part := time.Now(), *svc.traitPolicies.Load(), specimen.Describe(s.Name, s.Data)
 	f, _, err := svc.files.Get(svc.site, part.SHA256)
 	if err != nil {
@@ -186,6 +188,8 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	}
 	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
+	// Analyse the file if a user submitted it, if it is new or the traits have changed, if its report is more than a
+	// day old, or if its name differs.
 	if s.Origin == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
 		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
