@@ -26,6 +26,7 @@ func fileAnalyzeCommand() command.Command {
     fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// Traits are the rules for analysing files.
 			traits := f.String("traits", "", "a file of traits and families")
 			submit := f.Bool("submit", false, "analyse on the node")
 			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
@@ -50,6 +51,7 @@ func fileAnalyzeCommand() command.Command {
 					exitStatus = command.Exit(command.ExitFailed)
 				}
 				switch {
+				// The command was interrupted. Print nothing, and return err below.
 				case ctx.Err() != nil:
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
 					// These formats end with a single error object, so collect the errors until the end.
@@ -107,6 +109,7 @@ func printReport(e command.Env, r *specimen.Report) error {
 	for _, p := range r.Parts {
 		indent := strings.Repeat("  ", p.Depth+1)
 		b.WriteString(e.Sprintf("%s%s: %.60s, %d bytes\n", indent, p.Name, p.Type, p.Size))
+		// Unread is the reason why the part could not be read completely.
 		if p.Unread != "" {
 			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
@@ -120,6 +123,7 @@ func printReport(e command.Env, r *specimen.Report) error {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
 		}
 	}
+	// Count includes the parts that the report does not list.
 	if more := r.Count - len(r.Parts); more > 0 {
 		b.WriteString(e.Sprintf("  and %d more\n", more))
 	}
