@@ -78,9 +78,9 @@ func readLine(lines *bufio.Scanner, v any) error {
 // alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded.
 func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
-	for _, l := range streams {
-		if held := l.Ends.Records(); l.Class == wire.ClassAlert || l.Class == wire.ClassAlarm {
-			counts[l.Epoch] += held - min(l.Shed, held)
+	for _, stream := range streams {
+		if held := stream.Ends.Records(); stream.Class == wire.ClassAlert || stream.Class == wire.ClassAlarm {
+			counts[stream.Epoch] += held - min(stream.Shed, held)
 		}
 	}
 	return counts

@@ -36,9 +36,9 @@ type accountState struct {
 // later entry that removed those rights may never have reached the parent.
 type replayer struct {
 	*Service
-	restored time.Time
-	accounts map[uint32]*accountState
-	others   []string // changes that are not replayed
+	restored    time.Time
+	accounts    map[uint32]*accountState
+	notReplayed []string // changes that are not replayed
 	outcome
 }
 
@@ -69,23 +69,23 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 			return outcome{}, err
 		}
 	}
-	recovered, err := s.Directory(ctx, filings, restored)
+	recovered, err := s.RecoverDirectory(ctx, filings, restored)
 	if err != nil {
 		return outcome{}, err
 	}
-	count := func(to *[]string, n int, what string) {
+	addCount := func(to *[]string, n int, what string) {
 		if n > 0 {
 			*to = append(*to, fmt.Sprint(what, ": ", n))
 		}
 	}
-	count(&r.recoveredChanges, recovered.Changed, "entries of the directory")
-	count(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
-	count(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
-	count(&r.needsReview, recovered.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
-	count(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
-	if n := len(r.others); n > 0 {
+	addCount(&r.recoveredChanges, recovered.Changed, "entries of the directory")
+	addCount(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
+	addCount(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
+	addCount(&r.needsReview, recovered.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
+	addCount(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
+	if n := len(r.notReplayed); n > 0 {
 		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n,
-			strings.Join(r.others[:min(n, maxListedChanges)], "; ")))
+			strings.Join(r.notReplayed[:min(n, maxListedChanges)], "; ")))
 	}
 	return r.outcome, nil
 }
@@ -141,7 +141,7 @@ func (r *replayer) reportChange(l audit.Line) {
 		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
 			object = "account " + a.Name
 		}
-		r.others = append(r.others, fmt.Sprintf("%.60s: %.60s", object, l.What))
+		r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.What))
 	}
 }
 

@@ -59,8 +59,8 @@ type Service struct {
 	Users        *user.Service
 	Logger       *slog.Logger
 
-	OnObservations func() error // called after observations have been recovered
-	Directory      func(
+	OnObservations   func() error // called after observations have been recovered
+	RecoverDirectory func(
 		ctx context.Context, filings [][]byte, restored time.Time,
 	) (directory.RecoveryResult, error)
 	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
@@ -97,12 +97,12 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	return nil
 }
 
-func askParent(ctx context.Context, open dialFunc, dataKind string, talk func(io.ReadWriter) error) error {
+func askParent(ctx context.Context, open dialFunc, dataKind string, exchange func(io.ReadWriter) error) error {
 	conn, err := open(ctx)
 	if err != nil {
 		return err
 	}
-	return backup.Ask(ctx, conn, dataKind, talk)
+	return backup.Ask(ctx, conn, dataKind, exchange)
 }
 
 func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {

@@ -53,19 +53,19 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "hand-back", Open
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = &handback.Service{
-		Site:           m.Site,
-		Parent:         func() string { return m.Parent().GetSite() },
-		Docs:           m.Documents(),
-		Restores:       restores.Open(m.Documents()),
-		Ledger:         handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
-		Observations:   m.Observations,
-		Users:          m.Users,
-		Logger:         m.Log.With("part", "hand-back"),
-		OnObservations: m.assets.Service.TakeBack,
-		Directory:      m.dispatch.Service.RecoverFilings,
-		RevokeSite:     m.revokeSite,
-		RevokePlatform: m.revokePlatform,
-		RevokeHost:     m.revokeHost,
+		Site:             m.Site,
+		Parent:           func() string { return m.Parent().GetSite() },
+		Docs:             m.Documents(),
+		Restores:         restores.Open(m.Documents()),
+		Ledger:           handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
+		Observations:     m.Observations,
+		Users:            m.Users,
+		Logger:           m.Log.With("part", "hand-back"),
+		OnObservations:   m.assets.Service.TakeBack,
+		RecoverDirectory: m.dispatch.Service.RecoverFilings,
+		RevokeSite:       m.revokeSite,
+		RevokePlatform:   m.revokePlatform,
+		RevokeHost:       m.revokeHost,
 	}
 	m.backups.Hooks.Uplink = m.svc.Uplink
 	m.backups.HandleRequest(handback.AskRecords,
