@@ -79,6 +79,7 @@ func readLine(lines *bufio.Scanner, v any) error {
 func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, stream := range streams {
+		// Ends lists the ranges of the stream that are held here. Shed counts the discarded records among them.
 		if held := stream.Ends.Records(); stream.Class == wire.ClassAlert || stream.Class == wire.ClassAlarm {
 			counts[stream.Epoch] += held - min(stream.Shed, held)
 		}
@@ -219,6 +220,7 @@ func (c *collector) addBatch(b *batch) error {
 		return fmt.Errorf("the batch at sequence %d cannot be read: %w", b.First, cmp.Or(err, io.ErrUnexpectedEOF))
 	}
 	link := journal.Link{First: b.First, Before: journal.Hash(b.Before), Last: b.First + uint64(len(list)) - 1}
+	// Recompute the chain head after the batch from its content.
 	link.After = journal.Next(link.Before, b.First, len(list), b.Ingest, journal.RootOf(journal.Leaves(list)))
 	if _, duplicate := c.previousHead[link.After]; duplicate {
 		return nil
@@ -232,7 +234,9 @@ func (c *collector) addBatch(b *batch) error {
 		if r.Type != audit.Type && r.Type != directory.RecordType || len(r.Parts) == 0 {
 			continue
 		}
+		// Keep only the first part, which is the record's payload.
 		r.Parts = []journal.Part{{Tag: journal.TagEvent, Data: slices.Clone(r.Parts[0].Data)}}
+		// The 256 extra bytes allow for the overhead of a record.
 		c.retainedBytes += 256 + len(r.Parts[0].Data)
 		if c.retainedBytes > maxRetainedBytes {
 			return errTooMuchData

@@ -99,6 +99,8 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
 		r.trackAccountChange(l, signed)
 		return nil
+	// The register is the table of enrolled members. An object without "/" is a site rather than a node. What is the
+	// entry's action.
 	case l.Kind == register.KindDecide && strings.HasPrefix(l.What, "revoked") && !strings.Contains(l.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
@@ -159,6 +161,7 @@ func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 		a = &accountState{}
 		r.accounts[number] = a
 	}
+	// Stopped is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
 	stop := change.DisabledReason != nil && *change.DisabledReason != ""
 	if stop || signed && change.DisabledReason != nil {
 		a.DisabledReason = change.DisabledReason
@@ -193,6 +196,7 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	}
 	var change user.Change
 	message := "account " + old.Name + " has lost roles or groups"
+	// Only a local account has roles and groups to remove here. Own lists the roles that it was given directly.
 	if old.Source == "" {
 		change.Roles = intersect(old.Own, a.Roles)
 		change.Groups = intersect(old.Groups, a.Groups)
@@ -219,6 +223,7 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	return nil
 }
 
+// endAdmission is the RevokeFunc for an admission, which lets users of another site log in here.
 func (r *replayer) endAdmission(ctx context.Context, id, _ string, _ time.Time) (bool, error) {
 	all, err := r.Users.Admissions()
 	if err != nil || !slices.ContainsFunc(all, func(a user.Admission) bool { return a.ID == id }) {

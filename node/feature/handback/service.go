@@ -59,7 +59,8 @@ type Service struct {
 	Users        *user.Service
 	Logger       *slog.Logger
 
-	OnObservations   func() error // called after observations have been recovered
+	OnObservations func() error // called after observations have been recovered
+	// RecoverDirectory applies the recovered filings (changes to units and assets).
 	RecoverDirectory func(
 		ctx context.Context, filings [][]byte, restored time.Time,
 	) (directory.RecoveryResult, error)
@@ -73,6 +74,7 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	if parent.String() != s.Parent() { // a backup parent has too little of the data
 		return nil
 	}
+	// Wait until this node has applied all committed changes.
 	s.Docs.Settle(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
