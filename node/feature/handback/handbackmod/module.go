@@ -53,14 +53,15 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "hand-back", Open
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = &handback.Service{
-		Site:             m.Site,
-		Parent:           func() string { return m.Parent().GetSite() },
-		Docs:             m.Documents(),
-		Restores:         restores.Open(m.Documents()),
-		Ledger:           handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
-		Observations:     m.Observations,
-		Users:            m.Users,
-		Logger:           m.Log.With("part", "hand-back"),
+		Site:         m.Site,
+		Parent:       func() string { return m.Parent().GetSite() },
+		Docs:         m.Documents(),
+		Restores:     restores.Open(m.Documents()),
+		Ledger:       handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
+		Observations: m.Observations,
+		Users:        m.Users,
+		Logger:       m.Log.With("part", "hand-back"),
+		// The assets module must take in the observations that were recovered.
 		OnObservations:   m.assets.Service.TakeBack,
 		RecoverDirectory: m.dispatch.Service.RecoverFilings,
 		RevokeSite:       m.revokeSite,
@@ -104,6 +105,7 @@ func (m *Module) takeOver(ctx context.Context) error {
 	return nil
 }
 
+// move calls every module's hook that reassigns work from one node to another.
 func (m *Module) move(ctx context.Context, from, to string) (err error) {
 	for _, move := range m.TakeOver {
 		err = errors.Join(err, move(ctx, from, to))
