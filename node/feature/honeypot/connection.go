@@ -38,11 +38,11 @@ type Connection struct {
 // session is a Connection that is still being recorded.
 type session struct {
 	Connection
-	from, to      netip.AddrPort
-	bytes         int
-	alertedAction emulator.Action
-	counted       bool
-	stored        bool
+	from, to        netip.AddrPort
+	transcriptBytes int
+	alertedAction   emulator.Action
+	tallied         bool
+	keepTranscript  bool
 }
 
 func newSession(honeypot *storedHoneypot, from, to netip.AddrPort) *session {
@@ -73,8 +73,8 @@ func (se *session) add(l emulator.Line) {
 	if escalates || len(se.Lines) == 0 {
 		se.Action, se.Summary = l.Action, summarize(l.Text)
 	}
-	se.bytes += len(l.Text) + len(l.Answer) + overhead
-	if se.bytes > transcriptBytesMax && !escalates {
+	se.transcriptBytes += len(l.Text) + len(l.Answer) + overhead
+	if se.transcriptBytes > transcriptBytesMax && !escalates {
 		se.OmittedLines++
 		return
 	}

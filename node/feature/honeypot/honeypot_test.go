@@ -101,7 +101,7 @@ func (s *site) state(t *testing.T, name string) (state State) {
 	s.until(t, "word of "+name, func() bool {
 		all := must(s.Honeypots())
 		state = all[slices.IndexFunc(all, func(d Honeypot) bool { return d.ID == name })].State
-		return !state.For.IsZero()
+		return !state.ConfigChanged.IsZero()
 	})
 	return state
 }
@@ -303,8 +303,8 @@ func TestOneSourceCannotTakeAllRoom(t *testing.T) {
 		t.Error("another source is turned away")
 	}
 	s.until(t, "alert for each", func() bool { return len(s.raised()) == flood+1 })
-	if r := must(s.Report(Current)); r.Connections != flood+1 || s.Shed.Load() == 0 {
-		t.Errorf("%d are counted, %d shed", r.Connections, s.Shed.Load())
+	if r := must(s.Report(Current)); r.Connections != flood+1 || s.DroppedCount.Load() == 0 {
+		t.Errorf("%d are counted, %d shed", r.Connections, s.DroppedCount.Load())
 	}
 }
 

@@ -46,10 +46,10 @@ func (r *recorder) change(se *session, change func()) {
 	if r.pending == nil {
 		r.pending = map[*session]bool{}
 	}
-	if len(r.pending) < pendingMax || se.counted || r.pending[se] {
+	if len(r.pending) < pendingMax || se.tallied || r.pending[se] {
 		r.pending[se] = true
 	} else if !se.Ended.IsZero() {
-		r.Shed.Add(1)
+		r.DroppedCount.Add(1)
 		r.cfg.Raise(se.alert())
 	}
 }
@@ -66,7 +66,7 @@ func (r *recorder) flush() {
 		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
 	}
 	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
-		r.Shed.Add(uint64(len(alerts)))
+		r.DroppedCount.Add(uint64(len(alerts)))
 		if !r.failing {
 			r.cfg.Logger.Warn("honeypot connections raise alerts, but not all of them are stored", "error", err)
 		}
@@ -90,15 +90,15 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 		if !known {
 			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
-		se.stored = se.stored || tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()
-		if se.stored {
+		se.keepTranscript = se.keepTranscript || tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()
+		if se.keepTranscript {
 			connections[se.ID] = se.Connection
-		} else if !se.counted {
-			r.Shed.Add(1)
+		} else if !se.tallied {
+			r.DroppedCount.Add(1)
 		}
 		tally.merge(se.tally())
 		tallies[key] = tally
-		se.counted = true
+		se.tallied = true
 		if se.alertedAction != se.Action {
 			alerts = append(alerts, se.alert())
 			se.alertedAction = se.Action
@@ -119,7 +119,7 @@ func (se *session) tally() Source {
 		Summary:   se.Summary,
 		Honeypots: []string{se.Honeypot},
 	}
-	if !se.counted {
+	if !se.tallied {
 		s.Connections = 1
 	}
 	for _, l := range se.Lines {

@@ -43,9 +43,9 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 		return
 	}
 	var local []*storedHoneypot
-	for _, c := range honeypots {
-		if !c.Off && c.Node == svc.cfg.Node {
-			local = append(local, c)
+	for _, honeypot := range honeypots {
+		if !honeypot.Off && honeypot.Node == svc.cfg.Node {
+			local = append(local, honeypot)
 		}
 	}
 	if len(honeypots) > 0 {
@@ -54,8 +54,8 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 	if len(local) > 0 {
 		tasks.Go(func() {
 			for err := svc.runProcess(ctx, local); ctx.Err() == nil; err = svc.runProcess(ctx, local) {
-				for _, c := range local {
-					svc.publishState(c, State{Problem: err.Error()})
+				for _, honeypot := range local {
+					svc.publishState(honeypot, State{Problem: err.Error()})
 				}
 				task.Sleep(ctx, retryDelay)
 			}
@@ -70,12 +70,12 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 // publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
-	// Compare the For times with Equal, and all other fields with ==.
-	s.For = old.For
-	if s == old && old.For.Equal(honeypot.Changed) {
+	// Compare the ConfigChanged times with Equal, and all other fields with ==.
+	s.ConfigChanged = old.ConfigChanged
+	if s == old && old.ConfigChanged.Equal(honeypot.Changed) {
 		return
 	}
-	s.For = honeypot.Changed
+	s.ConfigChanged = honeypot.Changed
 	if err := svc.states.Put(honeypot.ID, s); err != nil || s.Problem != "" {
 		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", s.Problem, "error", err)
 	}
@@ -145,7 +145,7 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 		case s.admit(se.from.Addr()):
 			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
 		default:
-			s.Shed.Add(1)
+			s.DroppedCount.Add(1)
 			// The connection is over the limit, so record it without serving it.
 			s.end(se)
 			_ = conn.Close()
@@ -154,8 +154,8 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 }
 
 func addrPortOf(a net.Addr) netip.AddrPort {
-	end := a.(*net.TCPAddr).AddrPort()
-	return netip.AddrPortFrom(end.Addr().Unmap().WithZone(""), end.Port())
+	addrPort := a.(*net.TCPAddr).AddrPort()
+	return netip.AddrPortFrom(addrPort.Addr().Unmap().WithZone(""), addrPort.Port())
 }
 
 // admit reserves a connection slot for a client. It reports false if the node or that address has reached its limit.
@@ -200,6 +200,6 @@ func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *sto
 			idle.Reset(idleTimeout)
 			s.add(se, l)
 		}); err != nil {
-		s.Shed.Add(1)
+		s.DroppedCount.Add(1)
 	}
 }

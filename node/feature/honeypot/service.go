@@ -49,7 +49,7 @@ type Config struct {
 // Service manages a site's honeypots on one of its nodes.
 type Service struct {
 	ConnectionCount atomic.Uint64
-	Shed            atomic.Uint64 // connections that were not served, or whose transcript or tally could not be stored
+	DroppedCount    atomic.Uint64 // connections that were not served, or whose transcript or tally could not be stored
 
 	cfg         Config
 	honeypots   *docstore.Collection[*storedHoneypot]
@@ -100,9 +100,9 @@ type storedHoneypot struct {
 
 // State is the status of a honeypot, as last reported by its node.
 type State struct {
-	// For is the Changed time of the configuration that this state refers to.
-	For     time.Time `json:"for" doc:"the change of the decoy that it answers"`
-	Address string    `json:"address,omitempty" doc:"where it listens"`
+	// ConfigChanged is the Changed time of the configuration that this state refers to.
+	ConfigChanged time.Time `json:"for" doc:"the change of the decoy that it answers"`
+	Address       string    `json:"address,omitempty" doc:"where it listens"`
 	// Namespaces is set if the process is confined by namespaces in addition to seccomp.
 	Namespaces bool   `json:"namespaces,omitempty" doc:"its process has them, besides the filter of system calls"`
 	Problem    string `json:"trouble,omitempty"`
@@ -189,17 +189,17 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		honeypot := all[name].Honeypot
 		state, _, getErr := svc.states.Get(svc.cfg.Site, name)
-		if err = errors.Join(err, getErr); state.For.Equal(honeypot.Changed) {
+		if err = errors.Join(err, getErr); state.ConfigChanged.Equal(honeypot.Changed) {
 			honeypot.State = state
 		}
 		switch alive, member := nodes[honeypot.Node]; { // a dead node cannot update its last reported state
 		case alive || honeypot.Off:
 		case member:
-			honeypot.State = State{For: honeypot.Changed, Problem: "the node " + honeypot.Node + " does not answer"}
+			honeypot.State = State{ConfigChanged: honeypot.Changed, Problem: "the node " + honeypot.Node + " does not answer"}
 		default:
 			honeypot.State = State{
-				For:     honeypot.Changed,
-				Problem: "the node " + honeypot.Node + " has left the site: set the decoy out on another",
+				ConfigChanged: honeypot.Changed,
+				Problem:       "the node " + honeypot.Node + " has left the site: set the decoy out on another",
 			}
 		}
 		list = append(list, honeypot)

@@ -48,7 +48,7 @@ func honeypotSetCommand() command.Command {
 				}
 				err = SetHoneypot(ctx, c, hp)
 				// Wait up to 30 seconds for the honeypot's node to report its state.
-				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.For.IsZero() &&
+				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.ConfigChanged.IsZero() &&
 					time.Now().Before(end); {
 					<-time.After(100 * time.Millisecond)
 					hp, err = findHoneypot(ctx, c, f.Args[0])

@@ -60,7 +60,7 @@ func (m *Module) open(h *module.Host) error {
 	})
 	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
 	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.",
-		m.svc.Shed.Load)
+		m.svc.DroppedCount.Load)
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "decoys",
