@@ -68,6 +68,7 @@ const transcriptBytesMax = 16 << 10
 // add appends a line to the transcript. A line with a more severe action than all earlier ones is kept even if the
 // transcript is full, so that noise cannot hide it.
 func (se *session) add(l emulator.Line) {
+	// overhead is the number of bytes charged for each line in addition to its text.
 	const overhead = 40
 	escalates := l.Action.Rank() > se.Action.Rank()
 	if escalates || len(se.Lines) == 0 {

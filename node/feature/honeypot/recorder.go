@@ -37,8 +37,8 @@ func (r *recorder) end(se *session) {
 	r.change(se, func() { se.Ended = time.Now() })
 }
 
-// change updates a session under the lock, and marks it for the next flush. If too many sessions are pending, a new one
-// is not stored; it only raises its alert when it ends.
+// change updates a session under the lock, and marks it for the next flush. If too many sessions are pending, one that
+// is neither pending nor tallied yet is not stored; it only raises its alert when it ends.
 func (r *recorder) change(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -137,6 +137,7 @@ func (r *recorder) evictOldest() error {
 		keys = append(keys, it.Key)
 		return true
 	})
+	// The keys sort newest first.
 	return errors.Join(err, r.connections.Delete(keys[len(keys)*3/4:]...))
 }
 

@@ -77,6 +77,7 @@ func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 	r = &Report{Head: docstore.Head{ID: Current}}
 	first := time.Now()
 	for _, honeypot := range honeypots {
+		// Skip a honeypot that was switched off before the unreported period began.
 		if honeypot.Off && honeypot.Changed.Before(reportedUntil) {
 			continue
 		}
@@ -95,6 +96,7 @@ func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 	return r, written, errors.Join(err, honeypotsErr)
 }
 
+// fillReport adds the daily counts and the sources of r's period, from the stored tallies.
 func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
 	r.Days = make([]int, reportDays)
@@ -137,6 +139,7 @@ func (svc *Service) writeReports(ctx context.Context) {
 	}
 }
 
+// writeReport stores the next report once its period is over, and notifies the duty officer.
 func (svc *Service) writeReport(ctx context.Context) error {
 	r, written, err := svc.nextReport()
 	// Wait until the last connection of the period must have ended.

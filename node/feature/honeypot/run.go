@@ -70,7 +70,7 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 // publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
-	// Compare the ConfigChanged times with Equal, and all other fields with ==.
+	// ConfigChanged is a time, so compare it with Equal, and all other fields with ==.
 	s.ConfigChanged = old.ConfigChanged
 	if s == old && old.ConfigChanged.Equal(honeypot.Changed) {
 		return

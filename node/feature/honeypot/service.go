@@ -85,8 +85,10 @@ type Honeypot struct {
 	Service string `json:"service" enum:"ssh,web,smb,redis,mysql"`
 	Listen  string `json:"listen" maxLength:"64" doc:"an address of the node with a port, such as 10.0.0.99:22"`
 	// Node defaults to the node that receives the request.
-	Node   string    `json:"node,omitempty" maxLength:"64" doc:"default: the one that is asked"`
-	Host   string    `json:"host,omitempty" maxLength:"32" doc:"the name that it gives itself"`
+	Node string `json:"node,omitempty" maxLength:"64" doc:"default: the one that is asked"`
+	Host string `json:"host,omitempty" maxLength:"32" doc:"the name that it gives itself"`
+	// Ignore lists the addresses and networks whose connections are closed without an alert, such as the site's own
+	// scanners.
 	Ignore []string  `json:"ignore,omitempty" maxItems:"100" doc:"addresses and networks that are hung up on without an alert: one's own scanners"`
 	Off    bool      `json:"off,omitempty"`
 	Since  time.Time `json:"since,omitzero" readOnly:"true" doc:"when it was switched on"`
@@ -100,7 +102,7 @@ type storedHoneypot struct {
 
 // State is the status of a honeypot, as last reported by its node.
 type State struct {
-	// ConfigChanged is the Changed time of the configuration that this state refers to.
+	// ConfigChanged is the Changed time of the honeypot configuration that this state refers to.
 	ConfigChanged time.Time `json:"for" doc:"the change of the decoy that it answers"`
 	Address       string    `json:"address,omitempty" doc:"where it listens"`
 	// Namespaces is set if the process is confined by namespaces in addition to seccomp.
