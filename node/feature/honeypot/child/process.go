@@ -41,6 +41,7 @@ type Process struct {
 func Start(ctx context.Context, memory int64) (*Process, error) {
 	args := []string{childArg, strconv.FormatInt(memory, 10)}
 	self, _ := os.Executable() // on an error self is "", which sandbox.Command rejects
+	// Try to start the process in namespaces, and fall back to seccomp alone.
 	if child, err := sandbox.Command(ctx, sandbox.Limits{}, self, args...); err == nil {
 		if c, err := start(child); err == nil {
 			c.Namespaces = true
@@ -103,6 +104,8 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 	return nil
 }
 
+// handOver sends the child the role and two file descriptors: the client's connection, and the socket for the
+// transcript.
 func (p *Process) handOver(role emulator.Role, conn *net.TCPConn, report *os.File) error {
 	message, errRole := json.Marshal(role)
 	raw, err := conn.SyscallConn()
