@@ -149,6 +149,7 @@ var (
 	secretField    = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
 )
 
+// maskPassword replaces a password with its length, unless it is a well-known default or dictionary password.
 func maskPassword(password string) string {
 	if commonPassword.MatchString(password) {
 		return password

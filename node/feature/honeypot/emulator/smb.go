@@ -32,8 +32,10 @@ var le = binary.LittleEndian
 // serveSMB emulates an SMB 2.0.2 server that accepts every login as a guest and denies every share. By then it has
 // recorded the account, the machine and the requested share.
 func serveSMB(s *session) {
+	// Each message is preceded by its length, in four bytes.
 	for head := s.readN(4); head != nil; head = s.readN(4) {
 		request := s.readN(int(binary.BigEndian.Uint32(head)))
+		// An SMB1 message begins with "\xffSMB", and an SMB2 message with "\xfeSMB".
 		if bytes.HasPrefix(request, []byte("\xffSMB")) {
 			if !bytes.Contains(request, []byte("SMB 2.")) {
 				s.record(Connect, "negotiate SMB1 alone", "closed")
