@@ -179,6 +179,7 @@ func honeypotReportCommand() command.Command {
     fengsui honeypot report current --out honeypots.pdf`, func(f *command.Flags) command.Action {
 			out := f.String("out", "", "a file to print into")
 			return func(ctx context.Context, c *api.Client) error {
+				// The argument is optional, so id may be empty.
 				id := cmp.Or(f.Args...)
 				if *out != "" {
 					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, honeypot.Current),
