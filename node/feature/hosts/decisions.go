@@ -31,8 +31,8 @@ func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.baselines.Put(&own))
 }
 
-// decisions is a snapshot of the desired state that users have set.
-type decisions struct {
+// policy is a snapshot of the desired state that users have set.
+type policy struct {
 	clock    *clockguard.Guard
 	members  map[string]*Member
 	updates  map[string]*Update
@@ -41,14 +41,14 @@ type decisions struct {
 	revision string // changes whenever the updates or checks that hosts are evaluated against change
 }
 
-func (svc *Service) decisions() (*decisions, error) {
+func (svc *Service) decisions() (*policy, error) {
 	members, errMembers := svc.members.All()
 	updates, change, errUpdates := svc.updates.Read()
 	own, errOwn := svc.baselines.All()
 	if err := errors.Join(errMembers, errUpdates, errOwn); err != nil {
 		return nil, err
 	}
-	d := &decisions{members: members, updates: updates, own: cmp.Or(own[ownChecksID], &OwnChecks{})}
+	d := &policy{members: members, updates: updates, own: cmp.Or(own[ownChecksID], &OwnChecks{})}
 	d.revision = fmt.Sprint(change, d.own.Version)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -66,7 +66,7 @@ func (svc *Service) decisions() (*decisions, error) {
 }
 
 // orderFor returns the next order for a host, or nil if there is none.
-func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
+func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	switch isolation := m.Isolation; stateOf(m, s) {
 	case Isolating:
 		return &protocol.Order{
@@ -77,7 +77,7 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 			Allow:    isolation.Allow,
 		}
 	case Releasing:
-		if !d.clock.HasPassed(isolation.Since, isolation.Until) {
+		if !po.clock.HasPassed(isolation.Since, isolation.Until) {
 			// The isolation appears to have ended only because this node's clock jumped.
 			return nil
 		}
@@ -85,8 +85,8 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	}
 	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
 	for _, gap := range s.Gaps {
-		if u := d.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
-			return &protocol.Order{ID: u.orderID(), Action: u.Kind, Name: u.Name, Version: u.To, File: u.File}
+		if u := po.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
+			return &protocol.Order{ID: u.orderID(), Action: u.Kind, Name: u.Name, Version: u.TargetVersion, File: u.File}
 		}
 	}
 	return nil
@@ -94,8 +94,8 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 
 // isCurrentOrder reports whether the site currently gives this order to the host, or would if its update were not
 // halted.
-func (d *decisions) isCurrentOrder(m *Member, order string) bool {
-	for _, u := range d.updates {
+func (po *policy) isCurrentOrder(m *Member, order string) bool {
+	for _, u := range po.updates {
 		if u.State != Announced && u.orderID() == order {
 			return true
 		}

@@ -32,17 +32,17 @@ type verdict struct {
 	Gaps           []Gap    `json:"gaps,omitempty"`
 	Failed         []string `json:"failed,omitempty"`  // IDs of failed checks
 	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
-	Costs          Costs    `json:"costs"`
+	Penalties      Costs    `json:"costs"`
 }
 
 // Gap is an update that a host is missing.
 type Gap struct {
-	Update string `json:"update"`
-	Has    string `json:"has,omitempty" doc:"the version on its disk"`
+	Update           string `json:"update"`
+	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
 	// Programs lists some running programs that still use the vulnerable code, and Ports the ports that they listen on.
-	Programs []string         `json:"programs,omitempty" doc:"some that run the old code: the weakness is in use"`
-	Ports    []inventory.Port `json:"ports,omitempty" doc:"where those listen"`
-	Restart  bool             `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
+	Programs     []string         `json:"programs,omitempty" doc:"some that run the old code: the weakness is in use"`
+	Ports        []inventory.Port `json:"ports,omitempty" doc:"where those listen"`
+	NeedsRestart bool             `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
 }
 
 func parseSeverity(word string) (s vuln.Severity) {
@@ -52,7 +52,7 @@ func parseSeverity(word string) (s vuln.Severity) {
 
 // evaluate compares a host's findings with the baseline checks and the announced updates. allowedActions lists the
 // kinds of order that the host's owner permits.
-func (d *decisions) evaluate(found *protocol.Findings, allowedActions []string) verdict {
+func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) verdict {
 	inv := &found.Inventory
 	v := verdict{OS: inv.OS}
 	if len(inv.Addresses) > 0 {
@@ -65,27 +65,27 @@ func (d *decisions) evaluate(found *protocol.Findings, allowedActions []string) 
 			}
 		}
 	}
-	for _, c := range d.checks {
+	for _, c := range po.checks {
 		switch resultOf(found, c.ID).State {
 		case baseline.Failed:
 			v.Failed = append(v.Failed, c.ID)
-			v.Costs.Baseline += severityWeight(c.Severity)
+			v.Penalties.Baseline += severityWeight(c.Severity)
 		case baseline.Absent, baseline.Unreadable:
 			v.NotRun = append(v.NotRun, c.ID)
 		}
 	}
-	for _, u := range d.updatesInOrder() {
+	for _, u := range po.updatesInOrder() {
 		if gap := u.gapIn(found, allowedActions); gap != nil {
 			v.Gaps = append(v.Gaps, *gap)
-			v.Costs.Updates += severityWeight(u.Severity) * gap.exposure()
+			v.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
 		}
 	}
 	return v
 }
 
 // updatesInOrder returns the updates in the order of announcement, which is also the order of installation.
-func (d *decisions) updatesInOrder() []*Update {
-	return slices.SortedFunc(maps.Values(d.updates), func(a, b *Update) int {
+func (po *policy) updatesInOrder() []*Update {
+	return slices.SortedFunc(maps.Values(po.updates), func(a, b *Update) int {
 		return cmp.Or(a.Announced.Compare(b.Announced), cmp.Compare(a.ID, b.ID))
 	})
 }
@@ -115,22 +115,22 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 		if i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool {
 			return file.Name == u.Name
 		}); i >= 0 {
-			gap.Has = found.Libraries[i].Version
+			gap.InstalledVersion = found.Libraries[i].Version
 		}
 		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
-		if gap.Has == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
-			gap.Has != "" && software.Deb.Compare(gap.Has, u.To) < 0 {
+		if gap.InstalledVersion == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
+			gap.InstalledVersion != "" && software.Deb.Compare(gap.InstalledVersion, u.TargetVersion) < 0 {
 			return gap
 		}
 		return nil
 	}
 	for _, p := range inv.Packages { // the newest comes last
 		if p.Name == u.Name && (u.Arch == "" || u.Arch == p.Arch) && (u.Format == "" || u.Format == inv.Format) {
-			gap.Has = p.Version
+			gap.InstalledVersion = p.Version
 		}
 	}
-	versionCmp := inv.Format.Compare(gap.Has, u.To)
-	if gap.Has == "" || versionCmp > 0 {
+	versionCmp := inv.Format.Compare(gap.InstalledVersion, u.TargetVersion)
+	if gap.InstalledVersion == "" || versionCmp > 0 {
 		return nil
 	}
 	for _, p := range inv.Programs {
@@ -149,8 +149,8 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 		}
 	}
 	// If the new version is installed, the gap remains only while programs still run the old code.
-	gap.Restart = versionCmp == 0
-	if gap.Restart && len(gap.Programs) == 0 {
+	gap.NeedsRestart = versionCmp == 0
+	if gap.NeedsRestart && len(gap.Programs) == 0 {
 		return nil
 	}
 	return gap
@@ -159,10 +159,10 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 // buildSurvey converts a host's findings for the site's list of vulnerabilities. It includes an address only if it is
 // verified, and its scope is this host alone, so no host can add to another's vulnerabilities or mark them fixed. Of
 // the packages, it includes those that listening programs use.
-func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
+func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
 	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}
-	for _, c := range d.checks {
+	for _, c := range po.checks {
 		if r := resultOf(found, c.ID); r.State == baseline.Failed {
 			out.Findings = append(out.Findings, vuln.Finding{
 				Tool:     out.Source,
@@ -179,17 +179,17 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 		}
 	}
 	for _, gap := range s.Gaps {
-		if u := d.updates[gap.Update]; u.Kind == protocol.DoPatch {
+		if u := po.updates[gap.Update]; u.Kind == protocol.DoPatch {
 			finding := vuln.Finding{
 				Tool:        out.Source,
 				Check:       u.ID,
-				Title:       u.Name + " < " + u.To,
+				Title:       u.Name + " < " + u.TargetVersion,
 				Severity:    parseSeverity(u.Severity),
 				Status:      vuln.Open,
 				Host:        host,
 				Component:   u.Name,
-				Version:     gap.Has,
-				FixedIn:     u.To,
+				Version:     gap.InstalledVersion,
+				FixedIn:     u.TargetVersion,
 				IDs:         slices.Clone(u.Fixes),
 				Description: u.Note,
 				Evidence:    strings.Join(gap.Programs, " "),

@@ -18,10 +18,10 @@ func TestAHostCannotSwellItsStatusUntilNobodysIsWritten(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		for i := range 25 {
 			must(s.Announce(t.Context(), Notice{
-				Kind:     protocol.DoPatch,
-				Name:     "portal",
-				To:       fmt.Sprint("2.", i),
-				Severity: "low",
+				Kind:          protocol.DoPatch,
+				Name:          "portal",
+				TargetVersion: fmt.Sprint("2.", i),
+				Severity:      "low",
 			}, nil))
 		}
 		swollen := serving()

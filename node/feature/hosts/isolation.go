@@ -50,7 +50,7 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 			maxAllowedNetworks)
 	}
 	return svc.updateMember(ctx, host, "isolate until "+i.Until.UTC().Format(time.RFC3339), func(m *Member) error {
-		if m.Revoked != "" {
+		if m.RevokeReason != "" {
 			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
 		}
 		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
@@ -137,7 +137,7 @@ const (
 // stateOf derives a host's state from the isolation that is ordered and the status that the host last reported.
 func stateOf(m *Member, s *Status) string {
 	switch shouldBeIsolated := m.Isolation.isActive(); {
-	case m.Revoked != "":
+	case m.RevokeReason != "":
 		return Revoked
 	case s.Seen.IsZero():
 		return Waiting

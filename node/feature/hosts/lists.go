@@ -20,57 +20,57 @@ type Row struct {
 	Group string `json:"group,omitempty"`
 	State string `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
 	// Address is the address that the host connects from or, behind NAT, the first one that it reports.
-	Address string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
-	OS      string    `json:"os,omitempty"`
-	Seen    time.Time `json:"seen,omitzero"`
-	Scored  bool      `json:"scored" doc:"not before its first findings, nor once it is revoked"`
-	Score   int       `json:"score" doc:"100 is best"`
-	Costs   Costs     `json:"costs"`
-	// Lacks counts the missing updates, and InUse those whose vulnerable code is running. Failed counts failed baseline
+	Address   string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
+	OS        string    `json:"os,omitempty"`
+	Seen      time.Time `json:"seen,omitzero"`
+	Scored    bool      `json:"scored" doc:"not before its first findings, nor once it is revoked"`
+	Score     int       `json:"score" doc:"100 is best"`
+	Penalties Costs     `json:"costs"`
+	// MissingUpdates counts the missing updates, and InUse those whose vulnerable code is running. Failed counts failed baseline
 	// checks.
-	Lacks   int     `json:"lacks" doc:"updates"`
-	InUse   int     `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
-	Failed  int     `json:"failed" doc:"checks of the baseline"`
-	Changed int     `json:"changed" doc:"changes of files that nobody has accepted"`
-	Trend   []Point `json:"trend,omitempty"`
+	MissingUpdates    int     `json:"lacks" doc:"updates"`
+	InUse             int     `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
+	FailedChecks      int     `json:"failed" doc:"checks of the baseline"`
+	UnreviewedChanges int     `json:"changed" doc:"changes of files that nobody has accepted"`
+	Trend             []Point `json:"trend,omitempty"`
 }
 
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
-		Name:    m.ID,
-		Group:   m.Group,
-		State:   stateOf(m, s),
-		Address: cmp.Or(s.Address, s.ClaimedAddress, s.From),
-		OS:      s.OS,
-		Seen:    s.Seen,
-		Costs:   s.costs(m),
-		Scored:  len(s.Trend) > 0 && m.Revoked == "",
-		Lacks:   len(s.Gaps),
-		Failed:  len(s.Failed),
-		Changed: s.unreviewed(m),
-		Trend:   s.Trend,
+		Name:              m.ID,
+		Group:             m.Group,
+		State:             stateOf(m, s),
+		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.From),
+		OS:                s.OS,
+		Seen:              s.Seen,
+		Penalties:         s.costs(m),
+		Scored:            len(s.Trend) > 0 && m.RevokeReason == "",
+		MissingUpdates:    len(s.Gaps),
+		FailedChecks:      len(s.Failed),
+		UnreviewedChanges: s.unreviewed(m),
+		Trend:             s.Trend,
 	}
 	for _, gap := range s.Gaps {
 		r.InUse += min(len(gap.Programs), 1)
 	}
 	if r.State == Silent {
-		r.Costs.Silence = silenceCost
-		r.Trend = extendTrend(r.Trend, s.Seen.Add(silentAfter), r.Costs.score())
+		r.Penalties.Silence = silenceCost
+		r.Trend = extendTrend(r.Trend, s.Seen.Add(silentAfter), r.Penalties.score())
 	}
 	if r.Scored {
-		r.Score = r.Costs.score()
+		r.Score = r.Penalties.score()
 	}
 	return r
 }
 
 // Filter selects hosts.
 type Filter struct {
-	Text   string `query:"q" maxLength:"100" doc:"part of the name, group, address or system"`
-	State  string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
-	Lacks  string `query:"lacks" maxLength:"64" doc:"the ID of an update"`
-	Fails  string `query:"fails" maxLength:"64" doc:"the ID of a check"`
-	Offset int    `query:"offset" minimum:"0"`
-	Limit  int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
+	Text          string `query:"q" maxLength:"100" doc:"part of the name, group, address or system"`
+	State         string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
+	MissingUpdate string `query:"lacks" maxLength:"64" doc:"the ID of an update"`
+	FailedCheck   string `query:"fails" maxLength:"64" doc:"the ID of a check"`
+	Offset        int    `query:"offset" minimum:"0"`
+	Limit         int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
 }
 
 // Page is one page of the hosts that match a filter.
@@ -86,8 +86,8 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 	for _, m := range members {
 		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (filter.State == "" || filter.State == r.State) && (filter.Lacks == "" || s.gap(filter.Lacks) != nil) &&
-			(filter.Fails == "" || slices.Contains(s.Failed, filter.Fails)) &&
+		if (filter.State == "" || filter.State == r.State) && (filter.MissingUpdate == "" || s.gap(filter.MissingUpdate) != nil) &&
+			(filter.FailedCheck == "" || slices.Contains(s.Failed, filter.FailedCheck)) &&
 			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(filter.Text)) {
 			rows = append(rows, r)
 		}
@@ -122,16 +122,16 @@ type Host struct {
 	Missing        []Missing                `json:"missing,omitempty"`
 	Checks         []Checked                `json:"checks,omitempty"`
 	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	// Counted is the total number of unexplained file changes. A client passes it back to accept the changes that it
+	// TotalChanges is the total number of unexplained file changes. A client passes it back to accept the changes that it
 	// has seen.
-	Counted int `json:"counted" doc:"changes ever: who accepts them sends this back"`
+	TotalChanges int `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
 // SplitChanges separates the file changes that are still open from those that were accepted or are explained by a
 // package. Both lists are newest first.
 func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	for _, c := range h.Changes {
-		if c.Package == "" && len(open) < h.Changed { // accepted changes are always the oldest
+		if c.Package == "" && len(open) < h.UnreviewedChanges { // accepted changes are always the oldest
 			open = append(open, c)
 		} else {
 			accepted = append(accepted, c)
@@ -168,15 +168,15 @@ func (svc *Service) Host(host string) (*Host, error) {
 	slices.Reverse(changes)
 	s := svc.statusOf(m)
 	h := &Host{
-		Row:      rowOf(m, s),
-		From:     s.From,
-		Enrolled: m.Enrolled,
-		Key:      m.Key.String(),
-		KeyUntil: m.KeySince.Add(keyExpiryAge),
-		Revoked:  m.Revoked,
-		Agent:    s.Condition,
-		Changes:  changes,
-		Counted:  s.Changes,
+		Row:          rowOf(m, s),
+		From:         s.From,
+		Enrolled:     m.Enrolled,
+		Key:          m.Key.String(),
+		KeyUntil:     m.KeySince.Add(keyExpiryAge),
+		Revoked:      m.RevokeReason,
+		Agent:        s.Condition,
+		Changes:      changes,
+		TotalChanges: s.Changes,
 	}
 	if m.Isolation.isActive() {
 		h.Isolation, h.IsolationError = m.Isolation, cmp.Or(s.outcome(m.Isolation.orderID()), &protocol.Outcome{}).Error
@@ -200,9 +200,9 @@ func (svc *Service) Host(host string) (*Host, error) {
 // Progress is an update together with its roll-out counts.
 type Progress struct {
 	Update
-	// Pending counts the hosts that need the update and allow it, and Declines those that need it but do not allow it.
+	// Pending counts the hosts that need the update and allow it, and Declined those that need it but do not allow it.
 	Pending  int       `json:"pending" doc:"hosts that lack it and would take it"`
-	Declines int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
+	Declined int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
 	Done     int       `json:"done"`
 	Failed   int       `json:"failed"`
 	Failures []Failure `json:"failures,omitempty" doc:"the first 20"`
@@ -238,11 +238,11 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 		for _, p := range counted {
 			switch state := p.stateOn(s); {
 			// Revoked hosts are not counted.
-			case m.Revoked != "":
+			case m.RevokeReason != "":
 			case state == pending:
 				p.Pending++
 			case state == declined:
-				p.Declines++
+				p.Declined++
 			case state == done:
 				p.Done++
 			case state == failed:
@@ -273,7 +273,7 @@ func (svc *Service) Baseline() (*Baseline, error) {
 	}
 	b := &Baseline{Own: *d.own, Checks: d.checks, Failing: map[string]int{}, Checked: map[string]int{}}
 	for _, m := range d.members {
-		if m.Revoked != "" {
+		if m.RevokeReason != "" {
 			continue
 		}
 		s := svc.statusOf(m)

@@ -26,13 +26,13 @@ const (
 // Member is an enrolled host. Its ID is its name.
 type Member struct {
 	docstore.Head
-	Group     string               `json:"group,omitempty"`
-	Enrolled  time.Time            `json:"enrolled"`
-	Key       gmcrypto.Fingerprint `json:"key"`
-	KeySince  time.Time            `json:"key_since"`
-	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
-	Revoked   string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
-	Isolation *Isolation           `json:"isolation,omitempty"`
+	Group        string               `json:"group,omitempty"`
+	Enrolled     time.Time            `json:"enrolled"`
+	Key          gmcrypto.Fingerprint `json:"key"`
+	KeySince     time.Time            `json:"key_since"`
+	NextKey      gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
+	RevokeReason string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
+	Isolation    *Isolation           `json:"isolation,omitempty"`
 	// Hold records whether a response action has requested the isolation.
 	Hold     responseHold `json:"hold,omitempty"`
 	Reviewed int          `json:"reviewed,omitempty"` // how many of Status.Changes have been accepted
@@ -41,10 +41,10 @@ type Member struct {
 // Invitation allows hosts to enrol. Its ID is the digest of its secret, which is not stored.
 type Invitation struct {
 	docstore.Head
-	Group string    `json:"group,omitempty"`
-	Left  int       `json:"left" doc:"hosts that may still use it"`
-	Until time.Time `json:"until"`
-	Token string    `json:"token,omitempty" doc:"shown once"`
+	Group    string    `json:"group,omitempty"`
+	UsesLeft int       `json:"left" doc:"hosts that may still use it"`
+	Until    time.Time `json:"until"`
+	Token    string    `json:"token,omitempty" doc:"shown once"`
 }
 
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
@@ -61,10 +61,10 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 		Secret: rand.Text(),
 	}
 	in := &Invitation{
-		Head:  docstore.Head{ID: invitationID(token.Secret)},
-		Group: group,
-		Left:  hosts,
-		Until: time.Now().Add(valid),
+		Head:     docstore.Head{ID: invitationID(token.Secret)},
+		Group:    group,
+		UsesLeft: hosts,
+		Until:    time.Now().Add(valid),
 	}
 	err := docstore.Retry(func() error {
 		all, err := svc.invitations.All()
@@ -73,7 +73,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 		}
 		var changes []docstore.Change
 		for _, old := range all {
-			if old.Left <= 0 || svc.cfg.Docs.Clock.Age(old.Until) > 0 {
+			if old.UsesLeft <= 0 || svc.cfg.Docs.Clock.Age(old.Until) > 0 {
 				changes = append(changes, svc.invitations.Remove(old))
 			}
 		}
@@ -84,7 +84,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 	return in, err
 }
 
-func (in *Invitation) isUsedUp() bool { return in.Left <= 0 || time.Now().After(in.Until) }
+func (in *Invitation) isUsedUp() bool { return in.UsesLeft <= 0 || time.Now().After(in.Until) }
 
 // Invitations lists the invitations that can still be used.
 func (svc *Service) Invitations() ([]*Invitation, error) {
@@ -122,7 +122,7 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 	defer svc.enrolMu.Unlock()
 	return docstore.Retry(func() error {
 		known, err := svc.members.Get(hello.Host)
-		if err == nil && known.Key == key && known.Revoked == "" && svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
+		if err == nil && known.Key == key && known.RevokeReason == "" && svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
 			return nil
 		}
 		in, err := svc.invitations.Get(invitationID(hello.Invitation))
@@ -136,7 +136,7 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 				"the site has a host of that name: choose another with --name, or have the site remove the old one")
 		}
 		used, now := *in, time.Now()
-		used.Left--
+		used.UsesLeft--
 		m := &Member{Head: docstore.Head{ID: hello.Host}, Group: in.Group, Enrolled: now, Key: key, KeySince: now}
 		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+in.ID, svc.invitations.Put(&used),
 			svc.members.Put(m))
@@ -151,7 +151,7 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 		return nil, refusal("no host of that name has that key")
 	case err != nil:
 		return nil, err
-	case m.Revoked != "":
+	case m.RevokeReason != "":
 		return nil, refusal("the site has revoked this host")
 	case svc.cfg.Docs.Clock.Age(m.KeySince) > maxKeyAge:
 		return nil, refusal(
@@ -178,7 +178,7 @@ func (svc *Service) findMember(host string) (*Member, error) {
 	}
 	var matches []*Member
 	for _, m := range all {
-		if s := svc.statusOf(m); m.Revoked == "" && !s.isSilent() && s.Address == addr.Unmap().String() {
+		if s := svc.statusOf(m); m.RevokeReason == "" && !s.isSilent() && s.Address == addr.Unmap().String() {
 			matches = append(matches, m)
 		}
 	}
@@ -209,7 +209,7 @@ func (svc *Service) Revoke(ctx context.Context, host, reason string) error {
 		return docstore.Invalidf("say why the host is revoked")
 	}
 	return svc.updateMember(ctx, host, "revoke", func(m *Member) error {
-		m.Revoked = reason
+		m.RevokeReason = reason
 		return nil
 	})
 }
@@ -220,7 +220,7 @@ func (svc *Service) Remove(ctx context.Context, host string) error {
 	if err != nil {
 		return err
 	}
-	if m.Revoked == "" {
+	if m.RevokeReason == "" {
 		return docstore.Invalidf("%s is not revoked: revoke it first", host)
 	}
 	if err := svc.cfg.Docs.Commit(ctx, "host "+host, "remove", svc.members.Remove(m)); err != nil {

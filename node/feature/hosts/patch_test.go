@@ -20,14 +20,14 @@ func TestAHostInstallsOnlyWhatItsOwnerHasPinned(t *testing.T) {
 		m.Patches.Pins = filepath.Join(t.TempDir(), "pins")
 		s.ok(os.WriteFile(m.Patches.Pins, nil, 0o600))
 		s.restart(m)
-		u := must(s.Announce(t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", To: "1.1", Severity: "low"},
+		u := must(s.Announce(t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", TargetVersion: "1.1", Severity: "low"},
 			bytes.NewReader(deb)))
 		push := func(installed, why string) {
 			t.Helper()
 			s.ok(s.Push(t.Context(), u.ID, nil, 0))
 			pass(30 * time.Second)
 			if got, u := string(must(os.ReadFile(m.RootDir+"/usr/sbin/portal"))),
-				must(s.updates.Get(u.ID)); got != installed || !strings.Contains(u.Why, why) {
+				must(s.updates.Get(u.ID)); got != installed || !strings.Contains(u.HaltReason, why) {
 				t.Fatalf("%s is installed; the update: %+v", got, u)
 			}
 		}

@@ -12,7 +12,7 @@ const (
 	trendDays      = 90
 	maxPointsToday = 24 // trend points kept for the current day
 	minFairScore   = 60
-	minSoundScore  = 85
+	minGoodScore   = 85
 	silenceCost    = 20
 )
 
@@ -29,8 +29,8 @@ func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Si
 // costs caps each cause, so that many small problems of one kind do not hide the others.
 func (s *Status) costs(m *Member) Costs {
 	return Costs{
-		Updates:  min(s.Costs.Updates, 60),
-		Baseline: min(s.Costs.Baseline, 45),
+		Updates:  min(s.Penalties.Updates, 60),
+		Baseline: min(s.Penalties.Baseline, 45),
 		Files:    min(5*s.unreviewed(m), 15),
 	}
 }

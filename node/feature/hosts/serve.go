@@ -137,23 +137,23 @@ func CheckInInterval(hosts int) time.Duration {
 func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
 	renewalDue := svc.cfg.Docs.Clock.Age(m.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
-		Findings: svc.statusOf(m).Findings,
+		Findings: svc.statusOf(m).FindingsDigest,
 		Renew:    renewalDue,
 		Events:   svc.acceptsEvents(),
 	}); err != nil {
 		return err
 	}
-	var r protocol.Report
-	if err := protocol.Read(conn, protocol.FrameMax, &r); err != nil {
+	var report protocol.Report
+	if err := protocol.Read(conn, protocol.FrameMax, &report); err != nil {
 		return err
 	}
-	r.Sanitize()
+	report.Sanitize()
 	d, err := svc.decisions()
 	if err != nil {
 		return err
 	}
 	m = d.members[m.ID]
-	if m == nil || m.Revoked != "" {
+	if m == nil || m.RevokeReason != "" {
 		return errors.New("the host was revoked during its session")
 	}
 	answer := protocol.Answer{
@@ -163,22 +163,22 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		Root:     svc.cfg.Authority.Root().Fingerprint(),
 		Nodes:    svc.cfg.Nodes(),
 	}
-	if renewalDue && r.NextKey != (gmcrypto.Fingerprint{}) && r.NextKey != m.Key {
-		answer.Renewed = svc.setNextKey(ctx, *m, r.NextKey)
+	if renewalDue && report.NextKey != (gmcrypto.Fingerprint{}) && report.NextKey != m.Key {
+		answer.Renewed = svc.setNextKey(ctx, *m, report.NextKey)
 	}
 	if !answer.Accepted {
 		return protocol.Write(conn, answer)
 	}
-	s, err := svc.processReport(ctx, d, m, &r, from)
+	s, err := svc.processReport(ctx, d, m, &report, from)
 	if err != nil {
 		return err
 	}
-	if r.Baseline != protocol.Digest(d.own.Text) {
+	if report.Baseline != protocol.Digest(d.own.Text) {
 		answer.Baseline = &d.own.Text
 	}
 	if o := d.orderFor(m, s); o != nil {
 		o.Host = m.ID
-		o.Nonce = r.Nonce
+		o.Nonce = report.Nonce
 		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
 		if err != nil {
 			return err

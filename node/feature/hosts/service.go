@@ -45,8 +45,8 @@ type Config struct {
 	// These callbacks receive the data that hosts report. Each may be nil.
 	Events        func(ctx context.Context, host string, batches []byte) error
 	AcceptsEvents func() bool // reports whether Events currently accepts data; nil: always
-	Survey        vuln.Intake
-	Sighted       func(...asset.Sighting) error
+	AddSurvey     vuln.Intake
+	AddSightings  func(...asset.Sighting) error
 	Sample        func(host string, s *protocol.Sample)
 }
 
@@ -82,7 +82,7 @@ type Service struct {
 	checkIns, refused atomic.Uint64
 
 	mu           sync.Mutex
-	status       map[string]*Status // values are immutable, and are replaced on change
+	statusCache  map[string]*Status // values are immutable, and are replaced on change
 	unsaved      map[string]*Status
 	limiters     map[string]*hostLimiter
 	compiled     []baseline.Check
@@ -115,23 +115,23 @@ func Open(cfg Config) (*Service, error) {
 			MaxKeysPerOrigin: 1,
 			TTL:              trendDays * day,
 		}),
-		slots:     slotPool{semaphore: make(chan struct{}, maxCheckIns)},
-		downloads: make(chan struct{}, downloadsMax),
-		wakeup:    make(chan struct{}, 1),
-		status:    map[string]*Status{},
-		unsaved:   map[string]*Status{},
-		limiters:  map[string]*hostLimiter{},
+		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)},
+		downloads:   make(chan struct{}, downloadsMax),
+		wakeup:      make(chan struct{}, 1),
+		statusCache: map[string]*Status{},
+		unsaved:     map[string]*Status{},
+		limiters:    map[string]*hostLimiter{},
 	}
 	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
-		switch known := svc.status[item.Key]; {
+		switch known := svc.statusCache[item.Key]; {
 		// Ignore statuses of other sites.
 		case item.Origin != cfg.Site:
 		case item.Deleted:
-			delete(svc.status, item.Key)
+			delete(svc.statusCache, item.Key)
 		case known == nil || item.Value.Seen.After(known.Seen):
-			svc.status[item.Key] = item.Value
+			svc.statusCache[item.Key] = item.Value
 			svc.wake()
 		}
 	})
@@ -158,7 +158,7 @@ func (svc *Service) statusOf(m *Member) *Status {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
 	// A status with a different enrolment time belongs to an earlier host of the same name.
-	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) {
+	if s := svc.statusCache[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) {
 		return s
 	}
 	return &Status{Enrolled: m.Enrolled}
@@ -212,7 +212,7 @@ func (svc *Service) save() error {
 }
 
 // raise raises an alert about one host. Alerts are aggregated by rule, host and subject.
-func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
+func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, textZH string) {
 	addr, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
 	svc.cfg.Raise(&alert.Alert{
 		Detector:  Detector,
@@ -223,7 +223,7 @@ func (svc *Service) raise(host string, s *Status, rule, subject string, severity
 		Entity:    "host:" + host,
 		Dst:       netip.AddrPortFrom(addr, 0),
 		Msg:       host + ": " + text,
-		Metadata:  map[string][]string{"title_zh": {host + "：" + chinese}},
+		Metadata:  map[string][]string{"title_zh": {host + "：" + textZH}},
 	})
 }
 

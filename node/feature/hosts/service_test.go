@@ -26,11 +26,11 @@ import (
 func (s *site) patch(holds string) *Update {
 	file := bytes.NewReader(must(os.ReadFile(agenttest.Deb(s.t, holds, "1.1"))))
 	return must(s.Announce(s.t.Context(), Notice{
-		Kind:     protocol.DoPatch,
-		Name:     "portal",
-		To:       "1.1",
-		Severity: "critical",
-		System:   "debian",
+		Kind:          protocol.DoPatch,
+		Name:          "portal",
+		TargetVersion: "1.1",
+		Severity:      "critical",
+		System:        "debian",
 	}, file))
 }
 
@@ -58,7 +58,7 @@ func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 		}
 		patch := s.patch("portal")
 		pass(time.Second)
-		notice := Notice{Kind: protocol.DoLibrary, Name: "daily.cvd", To: "27500", Severity: "medium"}
+		notice := Notice{Kind: protocol.DoLibrary, Name: "daily.cvd", TargetVersion: "27500", Severity: "medium"}
 		library := must(s.Announce(t.Context(), notice, strings.NewReader(" viruses")))
 		pass(10 * time.Second)
 		has("1.0", "1.0", "1.0", "1.0")
@@ -68,15 +68,15 @@ func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 		has("1.1 viruses", "1.0 viruses", "1.1", "1.0")
 		pass(30 * time.Second)
 		has("1.1 viruses", "1.1 viruses", "1.1 viruses", "1.0")
-		if p := must(s.Updates())[1]; p.State != General || p.Done != 3 || p.Declines != 1 {
+		if p := must(s.Updates())[1]; p.State != General || p.Done != 3 || p.Declined != 1 {
 			t.Errorf("progress: %+v", p)
 		}
-		if h := s.is("b", Online); h.Lacks != 0 || h.Libraries[0].Version != "27500" ||
+		if h := s.is("b", Online); h.MissingUpdates != 0 || h.Libraries[0].Version != "27500" ||
 			h.Changes[0].Package != "portal" {
 			t.Errorf("after both: %+v", h)
 		}
 		s.alarmed() // a file that its package has replaced is none
-		notice.To = "9000"
+		notice.TargetVersion = "9000"
 		if _, err := s.Announce(t.Context(), notice, strings.NewReader("old")); !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("an older library: %v", err)
 		}
@@ -88,7 +88,7 @@ func TestAPatchThatIsSomethingElseIsInstalledNowhere(t *testing.T) {
 		m := s.machine("a", "patch")
 		s.ok(s.Push(t.Context(), s.patch("backdoor").ID, nil, 0))
 		pass(10 * time.Second)
-		if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, "the file holds") ||
+		if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.HaltReason, "the file holds") ||
 			read(m.RootDir, "usr/sbin/backdoor") != "" {
 			t.Errorf("%+v", p)
 		}
@@ -131,7 +131,7 @@ func TestATrialThatDoesHarmGoesNoFurther(t *testing.T) {
 				first.say(protocol.Report{Findings: after, Outcome: done})
 			}
 			pass(17 * time.Minute)
-			if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.Why, why) ||
+			if p := must(s.Updates())[0]; p.State != Halted || !strings.Contains(p.HaltReason, why) ||
 				other.say(protocol.Report{Findings: portal("1.0")}).Order != nil {
 				t.Errorf("want it halted as %q: %+v", why, p)
 			}
@@ -161,7 +161,7 @@ func TestScoresFollowWhatIsInUse(t *testing.T) {
 		} {
 			web.say(protocol.Report{Findings: step.found})
 			s.alarmed(step.alarm...)
-			if lacks := s.is("web", Online).Lacks; len(s.surveys["web"].Findings) != lacks || lacks != min(4-i, 1) {
+			if lacks := s.is("web", Online).MissingUpdates; len(s.surveys["web"].Findings) != lacks || lacks != min(4-i, 1) {
 				t.Errorf("it lacks %d, and the survey is %+v", lacks, s.surveys["web"])
 			}
 			pass(time.Minute)
@@ -217,7 +217,7 @@ func TestAChangedFileAlarmsAndATouchedOneDoesNot(t *testing.T) {
 		if h := s.is("web", Online); h.Score != before-10 || !slices.Equal(s.samples, []string{"/usr/sbin/miner"}) {
 			t.Errorf("score %d from %d, samples %q", h.Score, before, s.samples)
 		}
-		if s.ok(s.AcceptChanges(t.Context(), "web", 1)); s.is("web", Online).Changed != 1 {
+		if s.ok(s.AcceptChanges(t.Context(), "web", 1)); s.is("web", Online).UnreviewedChanges != 1 {
 			t.Error("a change is accepted that nobody has seen")
 		}
 	})
@@ -232,7 +232,7 @@ func TestASitesOwnBaselineReachesItsHosts(t *testing.T) {
 			}))
 		pass(10 * time.Second)
 		if b := must(s.Baseline()); b.Failing["kylin"] != 1 || b.Failing["clock"] != 0 ||
-			must(s.Hosts(Filter{Fails: "kylin"})).Total != 1 {
+			must(s.Hosts(Filter{FailedCheck: "kylin"})).Total != 1 {
 			t.Errorf("failing: %v", b.Failing)
 		}
 		if b := must(s.Baseline()); b.Checked["kylin"] != 1 || b.Checked["selinux"] != 0 {

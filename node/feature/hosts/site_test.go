@@ -87,7 +87,7 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 			})),
 			Raise:  func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a.Rule+" "+a.Entity) }) },
 			Sample: func(_ string, v *protocol.Sample) { s.locked(func() { s.samples = append(s.samples, v.Path) }) },
-			Survey: func(_ context.Context, v vuln.Survey) error {
+			AddSurvey: func(_ context.Context, v vuln.Survey) error {
 				s.locked(func() { s.surveys[v.Scope] = v })
 				return nil
 			},

@@ -20,7 +20,7 @@ type Tally struct {
 	Isolated int `json:"isolated"`
 	// InUse counts the hosts that run a program with a known vulnerability.
 	InUse int `json:"in_use" doc:"with a weakness in a running program"`
-	Sound int `json:"sound" doc:"with a score of 85 or more"`
+	Good  int `json:"sound" doc:"with a score of 85 or more"`
 	Fair  int `json:"fair"`
 	Poor  int `json:"poor" doc:"below 60"`
 	Score int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
@@ -38,9 +38,9 @@ type SiteStats struct {
 type Overview struct {
 	Here  SiteStats   `json:"here"`
 	Below []SiteStats `json:"below,omitempty"`
-	// Pace is the interval between two check-ins of a host.
-	Pace   time.Duration `json:"pace_ns" doc:"between two visits of a host"`
-	Events bool          `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
+	// CheckInInterval is the interval between two check-ins of a host.
+	CheckInInterval time.Duration `json:"pace_ns" doc:"between two visits of a host"`
+	Events          bool          `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
 }
 
 // Overview computes this site's current statistics, and adds the stored ones of the sites below.
@@ -49,7 +49,7 @@ func (svc *Service) Overview() (o Overview, err error) {
 	if err != nil {
 		return o, err
 	}
-	o.Pace, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
+	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
 	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[SiteStats]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
 			v.Site = it.Origin.String()
@@ -98,10 +98,10 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 func (t *Tally) setScores(scores []int) {
 	slices.Sort(scores)
 	poor, _ := slices.BinarySearch(scores, minFairScore)
-	belowSound, _ := slices.BinarySearch(scores, minSoundScore)
+	belowGood, _ := slices.BinarySearch(scores, minGoodScore)
 	t.Poor = poor
-	t.Fair = belowSound - poor
-	t.Sound = len(scores) - belowSound
+	t.Fair = belowGood - poor
+	t.Good = len(scores) - belowGood
 	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
 }
 

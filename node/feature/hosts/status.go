@@ -21,29 +21,29 @@ const (
 
 // Status is the summary of a host's state. Its times are by the site's clock.
 type Status struct {
-	Enrolled  time.Time          `json:"enrolled"`
-	Seen      time.Time          `json:"seen"`
-	Written   time.Time          `json:"written"`
-	From      string             `json:"from"`
-	Address   string             `json:"address,omitempty"` // equals From if the host reports that address as its own
-	Condition protocol.Condition `json:"condition"`
-	Outcomes  []protocol.Outcome `json:"outcomes,omitempty"`
-	Ordered   time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered
-	Changes   int                `json:"changes,omitempty"` // total file changes that no package explains
-	Trend     []Point            `json:"trend,omitempty"`
+	Enrolled        time.Time          `json:"enrolled"`
+	Seen            time.Time          `json:"seen"`
+	SavedAt         time.Time          `json:"written"`
+	From            string             `json:"from"`
+	Address         string             `json:"address,omitempty"` // equals From if the host reports that address as its own
+	Condition       protocol.Condition `json:"condition"`
+	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
+	UnansweredSince time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered
+	Changes         int                `json:"changes,omitempty"` // total file changes that no package explains
+	Trend           []Point            `json:"trend,omitempty"`
 
-	Findings string `json:"findings,omitempty"` // digest of the findings
+	FindingsDigest string `json:"findings,omitempty"` // digest of the findings
 	// revision of the decisions that the findings were evaluated against
 	EvaluatedRevision string `json:"judged,omitempty"`
 	// digest of the data last passed to Config.Survey and Config.Sighted
-	Surveyed string `json:"surveyed,omitempty"`
+	SurveyDigest string `json:"surveyed,omitempty"`
 	verdict
 }
 
 func (s *Status) isSilent() bool { return time.Since(s.Seen) > silentAfter }
 
 func (s *Status) ignoresIsolation() bool {
-	return !s.Ordered.IsZero() && s.Seen.Sub(s.Ordered) > isolationAnswerTimeout
+	return !s.UnansweredSince.IsZero() && s.Seen.Sub(s.UnansweredSince) > isolationAnswerTimeout
 }
 
 func (s *Status) outcome(order string) *protocol.Outcome {
@@ -62,7 +62,7 @@ func (s *Status) gap(update string) *Gap {
 
 // processReport applies a host's report, and returns the host's new status.
 func (svc *Service) processReport(
-	ctx context.Context, d *decisions, m *Member, r *protocol.Report, from netip.Addr,
+	ctx context.Context, d *policy, m *Member, r *protocol.Report, from netip.Addr,
 ) (*Status, error) {
 	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
@@ -86,22 +86,22 @@ func (svc *Service) processReport(
 	if r.Sample != nil && svc.cfg.Sample != nil && len(r.Sample.Content) <= protocol.SampleMax {
 		svc.cfg.Sample(m.ID, r.Sample)
 	}
-	if s.Findings != "" {
+	if s.FindingsDigest != "" {
 		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
 	}
-	s.Ordered = (time.Time{})
+	s.UnansweredSince = (time.Time{})
 	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
-		s.Ordered = cmp.Or(old.Ordered, now)
+		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
 	// Every check-in of a trial host is stored, because the leader, which may be another node, is waiting for it.
-	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.Written) >= idleWriteInterval || d.isTrialHost(m.ID)
+	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || d.isTrialHost(m.ID)
 	s.Seen = now
 	svc.raiseAlerts(d, m, old, s)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	svc.status[m.ID] = s
+	svc.statusCache[m.ID] = s
 	if needsSave {
-		s.Written = now
+		s.SavedAt = now
 		svc.unsaved[m.ID] = s
 		svc.wake()
 	}
@@ -109,7 +109,7 @@ func (svc *Service) processReport(
 }
 
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
-func (svc *Service) raiseAlerts(d *decisions, m *Member, old, s *Status) {
+func (svc *Service) raiseAlerts(d *policy, m *Member, old, s *Status) {
 	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
 		svc.raise(m.ID, s, "isolation-lost", "", 1,
 			"should be isolated and is not: "+
@@ -125,24 +125,24 @@ func (svc *Service) raiseAlerts(d *decisions, m *Member, old, s *Status) {
 		if u != nil && len(gap.Ports) > 0 && parseSeverity(u.Severity) >= vuln.High &&
 			(before == nil || len(before.Ports) == 0) {
 			svc.raise(m.ID, s, "weakness-in-use", u.Name, 2,
-				fmt.Sprintf("%s older than %s serves port %d", u.Name, u.To, gap.Ports[0].Number),
-				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.To, u.Name, gap.Ports[0].Number))
+				fmt.Sprintf("%s older than %s serves port %d", u.Name, u.TargetVersion, gap.Ports[0].Number),
+				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.TargetVersion, u.Name, gap.Ports[0].Number))
 		}
 	}
 }
 
 // processFindings evaluates the findings in the report or, if it has none, re-evaluates the stored ones.
 func (svc *Service) processFindings(
-	ctx context.Context, d *decisions, m *Member, s *Status, r *protocol.Report, from netip.Addr,
+	ctx context.Context, d *policy, m *Member, s *Status, r *protocol.Report, from netip.Addr,
 ) (err error) {
 	found := r.Findings
 	if found != nil {
-		s.Findings, err = r.Digest, svc.findings.Put(m.ID, found)
-	} else if s.Findings != "" {
+		s.FindingsDigest, err = r.Digest, svc.findings.Put(m.ID, found)
+	} else if s.FindingsDigest != "" {
 		found, _, err = svc.findings.Get(svc.cfg.Site, m.ID)
 	}
 	if err != nil || found == nil {
-		s.Findings = "" // the host will resend them at its next check-in
+		s.FindingsDigest = "" // the host will resend them at its next check-in
 		return err
 	}
 	s.Address = ""
@@ -153,20 +153,20 @@ func (svc *Service) processFindings(
 
 	survey := d.buildSurvey(m.ID, s, found)
 	digest := protocol.Digest([]any{survey, s.Ports})
-	if digest == s.Surveyed {
+	if digest == s.SurveyDigest {
 		return nil
 	}
-	if svc.cfg.Survey != nil {
-		err = svc.cfg.Survey(ctx, survey)
+	if svc.cfg.AddSurvey != nil {
+		err = svc.cfg.AddSurvey(ctx, survey)
 	}
-	if err == nil && svc.cfg.Sighted != nil && s.Address != "" {
-		err = svc.cfg.Sighted(buildSighting(m.ID, from, &found.Inventory))
+	if err == nil && svc.cfg.AddSightings != nil && s.Address != "" {
+		err = svc.cfg.AddSightings(buildSighting(m.ID, from, &found.Inventory))
 	}
 	if err != nil { // the host must still get its orders
 		svc.cfg.Logger.Warn("a host's findings were not forwarded; will retry when they change",
 			"host", m.ID, "error", err)
 	} else {
-		s.Surveyed = digest
+		s.SurveyDigest = digest
 	}
 	return nil
 }

@@ -35,42 +35,42 @@ const (
 
 // Notice is the description of an update that a user enters.
 type Notice struct {
-	Kind     string   `json:"kind" enum:"patch,library"`
-	Name     string   `json:"name" maxLength:"64" doc:"of the package, or of the library's file"`
-	To       string   `json:"to" maxLength:"64" doc:"the version that it brings"`
-	Severity string   `json:"severity" enum:"low,medium,high,critical"`
-	System   string   `json:"system,omitempty" maxLength:"64" doc:"only for hosts of this one: debian, debian 12, kylin v10"`
-	Arch     string   `json:"arch,omitempty" maxLength:"32" doc:"only for packages of this one, as the package manager calls it"`
-	Fixes    []string `json:"fixes,omitempty" maxItems:"64" doc:"CVE, CNVD, CNNVD"`
-	Note     string   `json:"note,omitempty" maxLength:"500"`
+	Kind          string   `json:"kind" enum:"patch,library"`
+	Name          string   `json:"name" maxLength:"64" doc:"of the package, or of the library's file"`
+	TargetVersion string   `json:"to" maxLength:"64" doc:"the version that it brings"`
+	Severity      string   `json:"severity" enum:"low,medium,high,critical"`
+	System        string   `json:"system,omitempty" maxLength:"64" doc:"only for hosts of this one: debian, debian 12, kylin v10"`
+	Arch          string   `json:"arch,omitempty" maxLength:"32" doc:"only for packages of this one, as the package manager calls it"`
+	Fixes         []string `json:"fixes,omitempty" maxItems:"64" doc:"CVE, CNVD, CNNVD"`
+	Note          string   `json:"note,omitempty" maxLength:"500"`
 }
 
 // Update is a patch or a signature library that the site has announced.
 type Update struct {
 	docstore.Head
 	Notice
-	Announced time.Time       `json:"announced"`
-	File      blob.Ref        `json:"file,omitzero" doc:"none: it cannot be pushed"`
-	Format    software.Format `json:"format,omitempty"`
-	State     string          `json:"state" enum:"announced,trial,general,halted"`
-	Why       string          `json:"why,omitempty" doc:"it was halted"`
+	Announced  time.Time       `json:"announced"`
+	File       blob.Ref        `json:"file,omitzero" doc:"none: it cannot be pushed"`
+	Format     software.Format `json:"format,omitempty"`
+	State      string          `json:"state" enum:"announced,trial,general,halted"`
+	HaltReason string          `json:"why,omitempty" doc:"it was halted"`
 	// Attempt counts the roll-outs. Each has its own order ID, so that hosts try again.
-	Attempt int                 `json:"attempt,omitempty"`
-	First   map[string][]uint16 `json:"first,omitempty" doc:"the hosts that go first, with the ports that they served before"`
+	Attempt    int                 `json:"attempt,omitempty"`
+	TrialHosts map[string][]uint16 `json:"first,omitempty" doc:"the hosts that go first, with the ports that they served before"`
 	// Soak is how long the trial hosts must stay healthy before the update goes to all hosts.
 	Soak time.Duration `json:"soak_ns,omitempty" doc:"how long those must be well with it"`
 }
 
 func (u *Update) orderID() string     { return u.ID + "/" + strconv.Itoa(u.Attempt) }
-func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.To }
+func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.TargetVersion }
 
 func (u *Update) isReleasedTo(host string) bool {
-	_, isTrialHost := u.First[host]
+	_, isTrialHost := u.TrialHosts[host]
 	return u.State == General || u.State == Trial && isTrialHost
 }
 
-func (d *decisions) isTrialHost(host string) bool {
-	for _, u := range d.updates {
+func (po *policy) isTrialHost(host string) bool {
+	for _, u := range po.updates {
 		if u.State == Trial && u.isReleasedTo(host) {
 			return true
 		}
@@ -94,7 +94,7 @@ const (
 func (u *Update) stateOn(s *Status) updateState {
 	gap := s.gap(u.ID)
 	outcome := s.outcome(u.orderID())
-	switch lacks := gap != nil && !gap.Restart; {
+	switch lacks := gap != nil && !gap.NeedsRestart; {
 	case outcome != nil && (lacks || outcome.Error != ""):
 		return failed
 	case outcome != nil:
@@ -117,7 +117,7 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	switch {
 	case n.Kind != protocol.DoPatch && n.Kind != protocol.DoLibrary || parseSeverity(n.Severity) < vuln.Low:
 		return nil, docstore.Invalidf("an update is a patch or a library, of low, medium, high or critical severity")
-	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.To, ".-_+:~^") ||
+	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.TargetVersion, ".-_+:~^") ||
 		slices.ContainsFunc(n.Fixes, func(id string) bool { return !isSimpleName(id, "-:") }):
 		return nil, docstore.Invalidf(
 			"want a name like openssl or daily.cvd, a version like 3.0.15-1, and what it fixes like CVE-2024-5535")
@@ -147,10 +147,10 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		if old.Kind != n.Kind || old.Name != n.Name || old.System != n.System || old.Arch != n.Arch {
 			continue
 		}
-		switch order := software.Deb.Compare(old.To, n.To); {
+		switch order := software.Deb.Compare(old.TargetVersion, n.TargetVersion); {
 		case order > 0 && n.Kind == protocol.DoLibrary:
 			return nil, docstore.Invalidf("%s is announced at version %s, and libraries cannot be downgraded", n.Name,
-				old.To)
+				old.TargetVersion)
 		case order == 0 || n.Kind == protocol.DoLibrary:
 			changes = append(changes, svc.updates.Remove(old))
 		}
@@ -160,7 +160,7 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 
 // Push starts a canary roll-out. It sends an update to the trial hosts first, and to all hosts once those have stayed
 // healthy for the soak time. If first names fewer than two trial hosts, Push chooses the rest.
-func (svc *Service) Push(ctx context.Context, id string, first []string, soak time.Duration) error {
+func (svc *Service) Push(ctx context.Context, id string, namedTrialHosts []string, soak time.Duration) error {
 	old, err := svc.updates.Get(id)
 	if err != nil {
 		return err
@@ -173,27 +173,27 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 	}
 	u := *old
 	u.State = Trial
-	u.Why = ""
+	u.HaltReason = ""
 	u.Attempt = u.Attempt + 1
 	u.Soak = soak
-	u.First = map[string][]uint16{}
+	u.TrialHosts = map[string][]uint16{}
 	members, err := svc.members.All()
 	if err != nil {
 		return err
 	}
 	// The named hosts must all qualify. After them, fill up from all members in name order.
-	for i, host := range slices.Concat(first, slices.Sorted(maps.Keys(members))) {
-		if i >= len(first) && len(u.First) >= trialHostCount {
+	for i, host := range slices.Concat(namedTrialHosts, slices.Sorted(maps.Keys(members))) {
+		if i >= len(namedTrialHosts) && len(u.TrialHosts) >= trialHostCount {
 			break
 		}
 		if m := members[host]; m != nil && svc.canBeTrialHost(&u, m) {
-			u.First[host] = append([]uint16{}, svc.statusOf(m).Ports...)
-		} else if i < len(first) {
+			u.TrialHosts[host] = append([]uint16{}, svc.statusOf(m).Ports...)
+		} else if i < len(namedTrialHosts) {
 			return docstore.Invalidf(
 				"%.64q cannot be among the first hosts: it must be online, lack the update and allow it", host)
 		}
 	}
-	if len(u.First) == 0 {
+	if len(u.TrialHosts) == 0 {
 		return docstore.Invalidf("no online host lacks %s and allows the update", u.auditObject())
 	}
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "push "+u.File.String(), svc.updates.Put(&u))
@@ -203,7 +203,7 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 // than the status, because the host may not have checked in since the announcement.
 func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	s := svc.statusOf(m)
-	if m.Revoked != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
+	if m.RevokeReason != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
 		return false
 	}
 	found, ok, _ := svc.findings.Get(svc.cfg.Site, m.ID)
@@ -211,7 +211,7 @@ func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 		return false
 	}
 	gap := u.gapIn(found, s.Condition.Allows)
-	return gap != nil && !gap.Restart
+	return gap != nil && !gap.NeedsRestart
 }
 
 // Halt stops sending an update to hosts. Push restarts the roll-out.
@@ -236,7 +236,7 @@ func (svc *Service) Withdraw(ctx context.Context, id string) error {
 
 func (svc *Service) setUpdateState(ctx context.Context, u Update, state, reason string) error {
 	u.State = state
-	u.Why = reason
+	u.HaltReason = reason
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "make "+state, svc.updates.Put(&u))
 }
 
@@ -262,7 +262,7 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 		}
 		if failure != nil {
 			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, 3,
-				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.To+" 的下发因该主机异常而停止")
+				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.TargetVersion+" 的下发因该主机异常而停止")
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, Halted, failure.Host+": "+failure.Error))
 		} else if passed {
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, General, ""))
@@ -275,9 +275,9 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 // serve the same ports. It returns a failure if the trial has failed.
 func (svc *Service) checkTrial(u *Update, members map[string]*Member) (passed bool, failure *Failure) {
 	passed = true
-	for host, ports := range u.First {
+	for host, ports := range u.TrialHosts {
 		m := members[host]
-		if m == nil || m.Revoked != "" {
+		if m == nil || m.RevokeReason != "" {
 			return false, &Failure{host, "it was revoked"}
 		}
 		s := svc.statusOf(m)

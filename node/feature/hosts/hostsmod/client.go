@@ -22,7 +22,7 @@ func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
 // Hosts lists hosts, the worst first.
 func Hosts(ctx context.Context, c *api.Client, filter hosts.Filter) (hosts.Page, error) {
 	return api.Get[hosts.Page](ctx, c, routeHosts,
-		api.Values("q", filter.Text, "state", filter.State, "lacks", filter.Lacks, "fails", filter.Fails,
+		api.Values("q", filter.Text, "state", filter.State, "lacks", filter.MissingUpdate, "fails", filter.FailedCheck,
 			"offset", strconv.Itoa(filter.Offset),
 			"limit", strconv.Itoa(filter.Limit)))
 }
@@ -48,7 +48,7 @@ func AcceptHostChanges(ctx context.Context, c *api.Client, host string) error {
 	if err != nil {
 		return err
 	}
-	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/accept", HostAccept{h.Counted})
+	return callNoResult(ctx, c, http.MethodPost, api.FillRoute(routeHost, host)+"/accept", HostAccept{h.TotalChanges})
 }
 
 // RevokeHost revokes a host's enrolment.

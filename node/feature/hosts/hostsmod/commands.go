@@ -153,7 +153,7 @@ func listHostInvitations(f *command.Flags) hostAction {
 			return err
 		}
 		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any {
-			return []any{i.ID, i.Group, i.Left, command.FormatTime(i.Until)}
+			return []any{i.ID, i.Group, i.UsesLeft, command.FormatTime(i.Until)}
 		})
 	}
 }
@@ -177,7 +177,7 @@ func scoreHosts(f *command.Flags) hostAction {
 		}, func(s hosts.SiteStats) []any {
 			return []any{
 				s.Site,
-				scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0),
+				scoreCell(s.Score, s.Good+s.Fair+s.Poor > 0),
 				s.Hosts,
 				s.Poor,
 				s.InUse,
@@ -198,12 +198,12 @@ func listHosts(f *command.Flags) hostAction {
 		var rows []hosts.Row
 		for more := true; more; {
 			page, err := Hosts(ctx, c, hosts.Filter{
-				Text:   *text,
-				State:  *state,
-				Lacks:  *lacks,
-				Fails:  *fails,
-				Offset: len(rows),
-				Limit:  2000,
+				Text:          *text,
+				State:         *state,
+				MissingUpdate: *lacks,
+				FailedCheck:   *fails,
+				Offset:        len(rows),
+				Limit:         2000,
 			})
 			if err != nil {
 				return err
@@ -216,7 +216,7 @@ func listHosts(f *command.Flags) hostAction {
 		}, func(r hosts.Row) []any {
 			return []any{
 				r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored),
-				r.Lacks, r.InUse, r.Failed, r.Changed, r.OS,
+				r.MissingUpdates, r.InUse, r.FailedChecks, r.UnreviewedChanges, r.OS,
 			}
 		})
 	}
@@ -242,8 +242,8 @@ func showHost(f *command.Flags) hostAction {
 		}
 		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
-			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates,
-				h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
+			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Penalties.Updates,
+				h.Penalties.Baseline, h.Penalties.Files, h.Penalties.Silence)
 		}
 		if i := h.Isolation; i != nil {
 			addLine("isolation", "until %s: %s", command.FormatTime(i.Until), i.Reason)
@@ -256,13 +256,13 @@ func showHost(f *command.Flags) hostAction {
 		}
 		for _, m := range h.Missing {
 			switch programs := strings.Join(m.Programs, ", "); {
-			case m.Restart:
-				addLine("restart", "%s, for %s %s", programs, m.Name, m.To)
+			case m.NeedsRestart:
+				addLine("restart", "%s, for %s %s", programs, m.Name, m.TargetVersion)
 			case programs != "":
-				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has,
+				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.TargetVersion, command.Word(m.Severity), m.InstalledVersion,
 					programs)
 			default:
-				addLine("lacks", "%s %s (%s)", m.Name, m.To, command.Word(m.Severity))
+				addLine("lacks", "%s %s (%s)", m.Name, m.TargetVersion, command.Word(m.Severity))
 			}
 		}
 		for _, check := range h.Checks {
@@ -291,8 +291,8 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 		}
 		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
 	}
-	unshownOpen := h.Changed - min(len(open), maxChangesShown) // includes changes that the site no longer stores
-	if more := max(0, len(all)-maxChangesShown) + h.Changed - len(open); more > 0 {
+	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown) // includes changes that the site no longer stores
+	if more := max(0, len(all)-maxChangesShown) + h.UnreviewedChanges - len(open); more > 0 {
 		lines = append(lines,
 			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
 				len(all)))
@@ -375,7 +375,7 @@ func announceUpdate(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) (err error) {
 		r.Kind = f.Args[0]
 		r.Name = f.Args[1]
-		r.To = f.Args[2]
+		r.TargetVersion = f.Args[2]
 		// A file that is too large to upload is passed by path, for the node to read from its own disk.
 		if info, statErr := os.Stat(*file); statErr == nil && info.Size() > HostUpdateBytesMax {
 			r.Path, err = filepath.Abs(*file)
@@ -403,8 +403,8 @@ func listUpdates(f *command.Flags) hostAction {
 			"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…",
 		}, func(p hosts.Progress) []any {
 			return []any{
-				p.ID, command.Word(p.Kind), p.Name, p.To, command.Word(p.State),
-				p.Done, p.Pending, p.Declines, p.Failed, f.Env.Message(p.Why),
+				p.ID, command.Word(p.Kind), p.Name, p.TargetVersion, command.Word(p.State),
+				p.Done, p.Pending, p.Declined, p.Failed, f.Env.Message(p.HaltReason),
 			}
 		})
 	}
@@ -432,7 +432,7 @@ func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push Host
 	}
 	update := f.Args[0]
 	if i := slices.IndexFunc(all, func(p hosts.Progress) bool { return p.ID == update }); i >= 0 {
-		update = all[i].Name + " " + all[i].To
+		update = all[i].Name + " " + all[i].TargetVersion
 	}
 	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
 		update, cmp.Or(strings.Join(push.First, ", "), f.T("two hosts")), push.Soak)

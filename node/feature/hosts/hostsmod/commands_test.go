@@ -15,7 +15,7 @@ func TestChangesSayWhichAreAcceptedAndHowManyMoreThereAre(t *testing.T) {
 	f := func(kept, waiting, accepted int, last string) {
 		t.Helper()
 		h := &hosts.Host{
-			Row:     hosts.Row{Changed: waiting},
+			Row:     hosts.Row{UnreviewedChanges: waiting},
 			Changes: []integrity.Change{{Path: "/bin/sh", What: "content", Package: "dash"}},
 		}
 		for i := range kept {

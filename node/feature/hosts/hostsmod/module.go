@@ -68,8 +68,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		Authority:    m.Cred,
 		IsLeader:     m.Cluster.IsLeader,
 		Raise:        m.Alerts.Raise,
-		Survey:       m.vulns.Survey,
-		Sighted:      m.assets.Service.AddSightings,
+		AddSurvey:    m.vulns.Survey,
+		AddSightings: m.assets.Service.AddSightings,
 		Logger:       log,
 		Nodes: func() (list []string) {
 			for _, a := range m.mesh.Addrs() {
