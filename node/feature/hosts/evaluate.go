@@ -32,17 +32,19 @@ type verdict struct {
 	Gaps           []Gap    `json:"gaps,omitempty"`
 	Failed         []string `json:"failed,omitempty"`  // IDs of failed checks
 	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
-	Penalties      Costs    `json:"costs"`
+	// Penalties holds the points that are deducted from the host's score.
+	Penalties Costs `json:"costs"`
 }
 
-// Gap is an update that a host is missing.
+// Gap is an update (a package patch or a signature library) that a host is missing.
 type Gap struct {
 	Update           string `json:"update"`
 	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
 	// Programs lists some running programs that still use the vulnerable code, and Ports the ports that they listen on.
-	Programs     []string         `json:"programs,omitempty" doc:"some that run the old code: the weakness is in use"`
-	Ports        []inventory.Port `json:"ports,omitempty" doc:"where those listen"`
-	NeedsRestart bool             `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
+	Programs []string         `json:"programs,omitempty" doc:"some that run the old code: the weakness is in use"`
+	Ports    []inventory.Port `json:"ports,omitempty" doc:"where those listen"`
+	// NeedsRestart is set if the patch is installed, but programs that were started earlier still run the old code.
+	NeedsRestart bool `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
 }
 
 func parseSeverity(word string) (s vuln.Severity) {
@@ -221,9 +223,10 @@ func buildSighting(name string, addr netip.Addr, inv *inventory.Inventory) asset
 		Addr:   addr,
 		At:     time.Now(),
 		Source: asset.Agent,
-		Mark:   "agent:" + name,
-		Names:  []string{name},
-		OS:     inv.OS,
+		// Mark identifies the asset independently of its address.
+		Mark:  "agent:" + name,
+		Names: []string{name},
+		OS:    inv.OS,
 	}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {

@@ -37,6 +37,8 @@ func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error
 	})
 }
 
+// isolate validates i and checks that the host accepts isolation orders. It then commits the change that set makes to
+// the member.
 func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set func(*Member, *Isolation)) error {
 	i.Since = time.Now()
 	switch {

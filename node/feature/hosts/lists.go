@@ -20,14 +20,16 @@ type Row struct {
 	Group string `json:"group,omitempty"`
 	State string `json:"state" enum:"waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
 	// Address is the address that the host connects from or, behind NAT, the first one that it reports.
-	Address   string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
-	OS        string    `json:"os,omitempty"`
-	Seen      time.Time `json:"seen,omitzero"`
-	Scored    bool      `json:"scored" doc:"not before its first findings, nor once it is revoked"`
-	Score     int       `json:"score" doc:"100 is best"`
-	Penalties Costs     `json:"costs"`
-	// MissingUpdates counts the missing updates, and InUse those whose vulnerable code is running. Failed counts failed baseline
-	// checks.
+	Address string    `json:"address,omitempty" doc:"the one it comes from or, behind a translator, the first it says it has"`
+	OS      string    `json:"os,omitempty"`
+	Seen    time.Time `json:"seen,omitzero"`
+	// Scored is false before the host's first findings, and after it is revoked.
+	Scored bool `json:"scored" doc:"not before its first findings, nor once it is revoked"`
+	Score  int  `json:"score" doc:"100 is best"`
+	// Penalties holds the points that are deducted from the score.
+	Penalties Costs `json:"costs"`
+	// MissingUpdates counts the updates that the host needs, and InUse those whose vulnerable code is running.
+	// FailedChecks counts failed baseline checks, and UnreviewedChanges the file changes that no user has accepted.
 	MissingUpdates    int     `json:"lacks" doc:"updates"`
 	InUse             int     `json:"in_use" doc:"of those, the ones whose weakness is in a running program"`
 	FailedChecks      int     `json:"failed" doc:"checks of the baseline"`
@@ -122,8 +124,8 @@ type Host struct {
 	Missing        []Missing                `json:"missing,omitempty"`
 	Checks         []Checked                `json:"checks,omitempty"`
 	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	// TotalChanges is the total number of unexplained file changes. A client passes it back to accept the changes that it
-	// has seen.
+	// TotalChanges is the total number of unexplained file changes. A client passes it back to accept the changes that
+	// it has seen.
 	TotalChanges int `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
@@ -281,6 +283,7 @@ func (svc *Service) Baseline() (*Baseline, error) {
 			b.Failing[id]++
 		}
 		for _, c := range d.checks {
+			// A host has a score trend only once it has reported findings.
 			if len(s.Trend) > 0 && !slices.Contains(s.NotRun, c.ID) {
 				b.Checked[c.ID]++
 			}

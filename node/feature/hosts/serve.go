@@ -88,9 +88,11 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 	if !ok {
 		return refusal("this host comes too often")
 	}
+	// A check-in needs both the host's own single slot and one of the node's slots.
 	return withSlot(limiter.active, func() error {
 		return svc.slots.run(conn, limiter, func(conn net.Conn) error {
 			client.MarkAuthenticated()
+			// Fetch is the ID of an order whose file the host wants to download.
 			if hello.Fetch != "" {
 				return withSlot(svc.downloads, func() error { return svc.sendFile(ctx, conn, m, hello) })
 			}

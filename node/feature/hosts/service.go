@@ -211,7 +211,8 @@ func (svc *Service) save() error {
 	return nil
 }
 
-// raise raises an alert about one host. Alerts are aggregated by rule, host and subject.
+// raise raises an alert about one host, with its text in English and Chinese. Severity 1 is the highest. Alerts are
+// aggregated by rule, host and subject.
 func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, textZH string) {
 	addr, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
 	svc.cfg.Raise(&alert.Alert{

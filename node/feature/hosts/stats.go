@@ -40,7 +40,8 @@ type Overview struct {
 	Below []SiteStats `json:"below,omitempty"`
 	// CheckInInterval is the interval between two check-ins of a host.
 	CheckInInterval time.Duration `json:"pace_ns" doc:"between two visits of a host"`
-	Events          bool          `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
+	// Events is set if this node accepts the processes, connections and logs that hosts report.
+	Events bool `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
 }
 
 // Overview computes this site's current statistics, and adds the stored ones of the sites below.

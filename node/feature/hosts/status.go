@@ -33,9 +33,9 @@ type Status struct {
 	Trend           []Point            `json:"trend,omitempty"`
 
 	FindingsDigest string `json:"findings,omitempty"` // digest of the findings
-	// revision of the decisions that the findings were evaluated against
+	// revision of the site's policy (checks and updates) that the findings were evaluated against
 	EvaluatedRevision string `json:"judged,omitempty"`
-	// digest of the data last passed to Config.Survey and Config.Sighted
+	// digest of the data last passed to Config.AddSurvey and Config.AddSightings
 	SurveyDigest string `json:"surveyed,omitempty"`
 	verdict
 }
@@ -74,6 +74,7 @@ func (svc *Service) processReport(
 			return !d.isCurrentOrder(m, o.Order)
 		})
 	}
+	// Evaluate again if the findings, the site's policy, the host's address or its permitted orders have changed.
 	if r.Findings != nil || s.EvaluatedRevision != d.revision || s.From != old.From ||
 		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
 		if err := svc.processFindings(ctx, d, m, s, r, from); err != nil {
@@ -203,7 +204,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	if err := svc.changes.Put(m.ID, stored); err != nil || len(unexplained) == 0 {
 		return err
 	}
-	// Untold counts further changes that the host did not list in the report.
+	// OmittedChanges counts further changes that the host did not list in the report.
 	count, text := len(unexplained)+
 		int(r.OmittedChanges), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
 	if count > 1 {

@@ -23,7 +23,7 @@ import (
 // States of an update.
 const (
 	Announced = "announced" // hosts are evaluated against it, but it is not sent
-	Trial     = "trial"     // sent to the trial hosts (Update.First)
+	Trial     = "trial"     // sent to Update.TrialHosts only
 	General   = "general"   // sent to all hosts
 	Halted    = "halted"
 )
@@ -55,7 +55,8 @@ type Update struct {
 	State      string          `json:"state" enum:"announced,trial,general,halted"`
 	HaltReason string          `json:"why,omitempty" doc:"it was halted"`
 	// Attempt counts the roll-outs. Each has its own order ID, so that hosts try again.
-	Attempt    int                 `json:"attempt,omitempty"`
+	Attempt int `json:"attempt,omitempty"`
+	// TrialHosts maps each host that gets the update first to the ports that it served before.
 	TrialHosts map[string][]uint16 `json:"first,omitempty" doc:"the hosts that go first, with the ports that they served before"`
 	// Soak is how long the trial hosts must stay healthy before the update goes to all hosts.
 	Soak time.Duration `json:"soak_ns,omitempty" doc:"how long those must be well with it"`
@@ -143,6 +144,8 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		}
 	}
 	var changes []docstore.Change
+	// Remove the announcements that this one replaces: the same version of a patch, or the same or an older version of
+	// a library.
 	for _, old := range all {
 		if old.Kind != n.Kind || old.Name != n.Name || old.System != n.System || old.Arch != n.Arch {
 			continue
@@ -159,7 +162,7 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 }
 
 // Push starts a canary roll-out. It sends an update to the trial hosts first, and to all hosts once those have stayed
-// healthy for the soak time. If first names fewer than two trial hosts, Push chooses the rest.
+// healthy for the soak time. If namedTrialHosts has fewer than two hosts, Push chooses the rest.
 func (svc *Service) Push(ctx context.Context, id string, namedTrialHosts []string, soak time.Duration) error {
 	old, err := svc.updates.Get(id)
 	if err != nil {
