@@ -22,7 +22,7 @@ type hostAction = func(context.Context, *api.Client) error
 // arguments. declare adds the flags and returns the action.
 func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
 	// Keep the part of args before the first "--" or "[".
-	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
+	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
 	return command.Command{
 		Name:    "host " + name,
 		Args:    args,
@@ -30,13 +30,13 @@ func hostCommand(name, args, summary, help string, declare func(*command.Flags) 
 		Help:    help + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, given []string) error {
 			f := command.NewFlags(e).ForNode()
-			words := len(strings.Fields(want))
-			work := declare(f)
-			c, err := f.ParseAndDial(given, words, words, strings.TrimSpace(want))
+			requiredCount := len(strings.Fields(requiredArgs))
+			action := declare(f)
+			c, err := f.ParseAndDial(given, requiredCount, requiredCount, strings.TrimSpace(requiredArgs))
 			if err != nil {
 				return err
 			}
-			return work(ctx, c)
+			return action(ctx, c)
 		},
 	}
 }
@@ -302,13 +302,13 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 
 func isolateHost(f *command.Flags) hostAction {
 	var r HostIsolate
-	f.DurationVar(&r.For, "for", 4*time.Hour, "")
+	f.DurationVar(&r.Duration, "for", 4*time.Hour, "")
 	f.Alias("duration", "for")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
 	return func(ctx context.Context, c *api.Client) error {
 		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.",
-			f.Args[0], r.For); err != nil {
+			f.Args[0], r.Duration); err != nil {
 			return err
 		}
 		return IsolateHost(ctx, c, f.Args[0], r)
@@ -412,7 +412,7 @@ func listUpdates(f *command.Flags) hostAction {
 
 func pushUpdate(f *command.Flags) hostAction {
 	var r HostPush
-	f.Var((*command.List)(&r.First), "first", "")
+	f.Var((*command.List)(&r.TrialHosts), "first", "")
 	f.DurationVar(&r.Soak, "soak", 30*time.Minute, "")
 	return func(ctx context.Context, c *api.Client) error {
 		if err := confirmPush(ctx, f, c, r); err != nil {
@@ -435,5 +435,5 @@ func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push Host
 		update = all[i].Name + " " + all[i].TargetVersion
 	}
 	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
-		update, cmp.Or(strings.Join(push.First, ", "), f.T("two hosts")), push.Soak)
+		update, cmp.Or(strings.Join(push.TrialHosts, ", "), f.T("two hosts")), push.Soak)
 }

@@ -34,9 +34,9 @@ type HostInvite struct {
 
 // HostIsolate is a request to isolate a host.
 type HostIsolate struct {
-	For    time.Duration `json:"for_ns" doc:"at most 7 days"`
-	Reason string        `json:"reason" maxLength:"500"`
-	Allow  []string      `json:"allow,omitempty" doc:"addresses and networks that it may still speak with"`
+	Duration time.Duration `json:"for_ns" doc:"at most 7 days"`
+	Reason   string        `json:"reason" maxLength:"500"`
+	Allow    []string      `json:"allow,omitempty" doc:"addresses and networks that it may still speak with"`
 }
 
 // HostRevoke is a request to revoke a host.
@@ -46,8 +46,8 @@ type HostRevoke struct {
 
 // HostAccept is a request to accept the file changes that a user has reviewed.
 type HostAccept struct {
-	// Counted is the value of Host.Counted that the user saw, so that later changes are not accepted unseen.
-	Counted int `json:"counted" doc:"as it was read"`
+	// TotalChanges is the value of Host.Counted that the user saw, so that later changes are not accepted unseen.
+	TotalChanges int `json:"counted" doc:"as it was read"`
 }
 
 // HostAnnounce is a request to announce an update, with its file if it has one.
@@ -59,8 +59,8 @@ type HostAnnounce struct {
 
 // HostPush is a request to start the roll-out of an update.
 type HostPush struct {
-	// First names the trial hosts, which get the update first. If it has fewer than two, the site chooses the rest.
-	First []string `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
+	// TrialHosts names the trial hosts, which get the update first. If it has fewer than two, the site chooses the rest.
+	TrialHosts []string `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
 	// Soak is how long the trial hosts must stay healthy before the others get the update.
 	Soak time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
 }
@@ -119,7 +119,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		Summary:  "Cut a host off its network for a time",
 	},
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
-			i := hosts.Isolation{Until: time.Now().Add(in.Body.For), Reason: in.Body.Reason}
+			i := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
 				p, err := netip.ParsePrefix(text)
 				if a, addrErr := netip.ParseAddr(text); addrErr == nil {
@@ -147,7 +147,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		Summary: "Accept the changes of a host's files",
 	},
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
-			return svc.AcceptChanges(ctx, in.Host, in.Body.Counted)
+			return svc.AcceptChanges(ctx, in.Host, in.Body.TotalChanges)
 		})
 	handleNoResult(router, api.Operation{
 		Method:  "POST",
@@ -247,7 +247,9 @@ func hostUpdateRoutes(r *api.Router, svc *hosts.Service) {
 		Approval: user.ApprovePolicies,
 		Summary:  "Send an update to two hosts, and then to all",
 	},
-		func(ctx context.Context, in *push) error { return svc.Push(ctx, in.ID, in.Body.First, in.Body.Soak) })
+		func(ctx context.Context, in *push) error {
+			return svc.Push(ctx, in.ID, in.Body.TrialHosts, in.Body.Soak)
+		})
 	handleNoResult(r, api.Operation{
 		Method:  "DELETE",
 		Path:    routeHostUpdate + "/push",
