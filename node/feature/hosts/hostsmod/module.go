@@ -118,8 +118,9 @@ func (m *Module) open(h *module.Host) (err error) {
 		},
 	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "hosts",
-		Order:   340,
+		Name:  "hosts",
+		Order: 340,
+		// Budget is the time allowed for stopping.
 		Budget:  3 * time.Second,
 		Run:     m.Service.Run,
 		Restart: true,

@@ -46,7 +46,7 @@ type HostRevoke struct {
 
 // HostAccept is a request to accept the file changes that a user has reviewed.
 type HostAccept struct {
-	// TotalChanges is the value of Host.Counted that the user saw, so that later changes are not accepted unseen.
+	// TotalChanges is the value of Host.TotalChanges that the user saw, so that later changes are not accepted unseen.
 	TotalChanges int `json:"counted" doc:"as it was read"`
 }
 
@@ -59,7 +59,7 @@ type HostAnnounce struct {
 
 // HostPush is a request to start the roll-out of an update.
 type HostPush struct {
-	// TrialHosts names the trial hosts, which get the update first. If it has fewer than two, the site chooses the rest.
+	// TrialHosts names the hosts that get the update first. If it has fewer than two, the site chooses the rest.
 	TrialHosts []string `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
 	// Soak is how long the trial hosts must stay healthy before the others get the update.
 	Soak time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
