@@ -31,7 +31,7 @@ func (s *Service) manualRule(o *Order) *plan.Act {
 
 // requireApproval makes a new order also wait for the approval of a role.
 func (o *Order) requireApproval(role cases.Word) {
-	if !o.Dry && !slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Role.EN == role.EN }) {
+	if !o.DryRun && !slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Role.EN == role.EN }) {
 		o.Approvals = append(o.Approvals, Approval{Role: role})
 		o.advance()
 	}
@@ -41,7 +41,7 @@ func (o *Order) requireApproval(role cases.Word) {
 // device.
 func (s *Service) requireSecondApprover(o *Order) error {
 	// an order cannot be approved by its requester, so any approval is a second person's
-	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.TwoPersons() {
+	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.NeedsTwoPersons() {
 		return nil
 	}
 	v, err := s.devices.Get(o.Device)
@@ -71,7 +71,7 @@ func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orde
 			continue
 		}
 		if rule := f.manualRule(o); rule != nil {
-			o.For = min(o.For, rule.For)
+			o.Duration = min(o.Duration, rule.For)
 			for _, role := range rule.Approve {
 				o.requireApproval(cases.Word(role))
 			}

@@ -21,7 +21,7 @@ const (
 // unauthorisedCustomer returns the name of a customer whose address or device an order affects and who has not
 // authorised that kind of action, or "" if there is none.
 func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, error) {
-	if o.Dry {
+	if o.DryRun {
 		return "", nil
 	}
 	customers, err := s.cfg.Records(ctx, customerRegister)

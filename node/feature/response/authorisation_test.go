@@ -15,10 +15,10 @@ func TestNothingIsDoneToACustomerWithoutItsAuthorisation(t *testing.T) {
 		}
 		ask := func(act, target string) error {
 			return second(s.Submit(t.Context(), officer, Request{
-				Act:    act,
-				Target: target,
-				For:    time.Minute,
-				Reason: "a test",
+				Act:      act,
+				Target:   target,
+				Duration: time.Minute,
+				Reason:   "a test",
 			}))
 		}
 		customer := map[string]string{"单位": "档案馆", "签约时间": "1999-12-01"}

@@ -240,11 +240,11 @@ func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
 		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))
 
 		dry := must(s.Submit(t.Context(), officer, Request{
-			Act:    plan.Isolate,
-			Target: elsewhere,
-			For:    time.Hour,
-			Reason: "a test",
-			Dry:    true,
+			Act:      plan.Isolate,
+			Target:   elsewhere,
+			Duration: time.Hour,
+			Reason:   "a test",
+			DryRun:   true,
 		}))[0].ID
 		refused(t, errors.New(s.reaches(dry, Tried).Warning), "names no VPC")
 		c.set(func() { c.oneVPC = true })

@@ -79,7 +79,7 @@ func (s *Service) driverOf(device *Device) (*driver.Device, error) {
 var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
 // SetDevice adds or changes a device. owner is true if the caller owns the node's machine.
-func (s *Service) SetDevice(ctx context.Context, device Device, owner bool) (Device, error) {
+func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner bool) (Device, error) {
 	if !deviceNamePattern().MatchString(device.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
 	}
@@ -95,11 +95,11 @@ func (s *Service) SetDevice(ctx context.Context, device Device, owner bool) (Dev
 	if err != nil {
 		return Device{}, docstore.Invalidf("%v", err)
 	}
-	if deviceDriver.Privileged() && !owner {
+	if deviceDriver.Privileged() && !isMachineOwner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
 	// a dry run needs no approval, and would send any command that the profile calls a check
-	if deviceDriver.UsesAgents() && device.Profile == "" && !owner {
+	if deviceDriver.UsesAgents() && device.Profile == "" && !isMachineOwner {
 		return Device{}, fmt.Errorf(
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
 			ErrNotAllowed)

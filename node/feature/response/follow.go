@@ -24,10 +24,10 @@ const (
 // take over.
 type planFollower struct {
 	*Service
-	lastAlert  string
-	nextListAt time.Time            // alerts are not listed again before this time
-	changed    map[string]time.Time // last change of each open incident when it was last followed
-	alarmed    map[string]time.Time // time of the last limit alert, by rule
+	lastAlert       string
+	nextListAt      time.Time            // alerts are not listed again before this time
+	incidentChanged map[string]time.Time // last change of each open incident when it was last followed
+	lastLimitAlert  map[string]time.Time // time of the last limit alert, by rule
 }
 
 func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
@@ -77,14 +77,14 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 // targetOf returns the address that a rule applies to: the attacker for a block, and the victim for an isolation. A
 // rule that names the opposite side, such as "isolate the source", means that end of the packets. The site's own victim
 // is never blocked.
-func targetOf(a plan.Act, g *triage.Group) string {
+func targetOf(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
-	case a.Do == plan.Isolate && a.Whom == plan.Target:
+	case rule.Do == plan.Isolate && rule.Whom == plan.Target:
 		return victim
-	case a.Do == plan.Isolate:
+	case rule.Do == plan.Isolate:
 		return g.Source
-	case a.Whom != plan.Target:
+	case rule.Whom != plan.Target:
 		return attacker
 	case g.Target == g.Victim && g.VictimInside:
 		return ""
@@ -117,7 +117,7 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 	}
 	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, isOpen := open[o.Case]; return o.Case != "" && !isOpen })
 	for number, changed := range open {
-		if f.changed[number].Equal(changed) {
+		if f.incidentChanged[number].Equal(changed) {
 			continue
 		}
 		if orderErr := f.followIncident(ctx, number); orderErr != nil {
@@ -126,7 +126,7 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 			delete(open, number)
 		}
 	}
-	f.changed = open
+	f.incidentChanged = open
 	return err
 }
 
@@ -181,7 +181,7 @@ func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(
 
 // fire gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
 // the last order, so that an order that a person lifted or declined does not return with the next packet.
-func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) error {
+func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
 		return err
@@ -189,31 +189,31 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 	ordersByTarget := map[string][]*Order{}
 	targetsThisHour := map[string]bool{}
 	for _, o := range all {
-		if o.Rule == a.ID {
+		if o.Rule == rule.ID {
 			ordersByTarget[o.Target] = append(ordersByTarget[o.Target], o)
-			if time.Since(o.Asked) < time.Hour {
+			if time.Since(o.Requested) < time.Hour {
 				targetsThisHour[o.Target] = true
 			}
 		}
 	}
 	for _, c := range causes {
 		target := parsePrefix(c.Target).Addr().String()
-		if f.hasOrder(ctx, a, c, ordersByTarget[target]) {
+		if f.hasOrder(ctx, rule, c, ordersByTarget[target]) {
 			continue
 		}
-		orders, err := f.draftOrders(ctx, a, c.Order, c.at)
+		orders, err := f.draftOrders(ctx, rule, c.Order, c.at)
 		switch {
 		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
 			continue
-		case err == nil && len(targetsThisHour) >= a.Most && !targetsThisHour[target]:
-			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, a.Most)
+		case err == nil && len(targetsThisHour) >= rule.Most && !targetsThisHour[target]:
+			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
-			if err = f.restrict(ctx, a, c, orders); err == nil {
+			if err = f.restrict(ctx, rule, c, orders); err == nil {
 				err = f.commitOrders(ctx, orders)
 			}
 		}
 		if errors.Is(err, docstore.ErrFull) {
-			f.alarmLimitReached(a, err)
+			f.alarmLimitReached(rule, err)
 			return nil
 		} else if err != nil {
 			return err
@@ -228,12 +228,12 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 // of the same case does. For an alert, the order must be open, or the alert must date from before the order's end or
 // from within its full duration.
 func (c *cause) isCoveredBy(o *Order) bool {
-	return o.Case == c.Case && (c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Asked.Add(o.For)))
+	return o.Case == c.Case && (c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Requested.Add(o.Duration)))
 }
 
 func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {
-	if time.Since(f.alarmed[a.ID]) >= time.Hour {
-		f.alarmed[a.ID] = time.Now()
+	if time.Since(f.lastLimitAlert[a.ID]) >= time.Hour {
+		f.lastLimitAlert[a.ID] = time.Now()
 		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{
 			ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID,
 			EN: "A rule of linkage has reached its limit: " + a.ID,

@@ -115,7 +115,7 @@ func TestAStepIsBoundLikeAManualOrder(t *testing.T) {
 func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		ctx := t.Context()
-		s.restartWith(func(cfg *Config) { cfg.TwoPersons = func() bool { return true } })
+		s.restartWith(func(cfg *Config) { cfg.NeedsTwoPersons = func() bool { return true } })
 		id := s.ask(plan.Isolate, server, time.Hour)
 		s.after(2*time.Second, "")
 		refused(t, second(s.Approve(ctx, officer, id)), "neither asked")
@@ -130,9 +130,9 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 		s.reaches("", Waiting)
 
 		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{
-			Act:    plan.Isolate,
-			Target: server,
-			For:    time.Hour,
+			Act:      plan.Isolate,
+			Target:   server,
+			Duration: time.Hour,
 		}))
 		s.after(time.Second, isolated)
 
@@ -167,7 +167,7 @@ func TestADeviceEnteredByNameIsNotBlocked(t *testing.T) {
 		refused(t, errors.New(s.reaches(id, Failed).LastError), "within reach")
 
 		for range 2 { // also while the name does not resolve
-			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: time.Hour})),
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, Duration: time.Hour})),
 				"within reach")
 			resolves()
 			s.after(2*resolveEvery, "")

@@ -115,9 +115,9 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSite(t), t.Context()
 		s.add("core", Device{Text: twoSteps})
-		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: 2 * time.Hour})),
+		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, Duration: 2 * time.Hour})),
 			"allows 1h")
-		own := must(s.Submit(ctx, leader, Request{Act: plan.Block, Target: attacker, For: time.Hour}))[0].ID
+		own := must(s.Submit(ctx, leader, Request{Act: plan.Block, Target: attacker, Duration: time.Hour}))[0].ID
 		refused(t, second(s.Approve(ctx, leader, own)), "neither asked")
 		refused(t, second(s.Approve(ctx, officer, own)), "市信息办")
 		declined, agreed := s.ask(plan.Block, attacker, time.Minute), s.ask(plan.Block, attacker, time.Minute)
@@ -151,7 +151,7 @@ func TestADeviceThatDoesNotFollowIsLeftAsItWas(t *testing.T) {
 func TestUndoingIsTriedUntilTheDeviceShowsIt(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		id := s.ask(plan.Block, attacker, time.Minute)
-		refused(t, second(s.Lift(t.Context(), id, Lifting{Forget: true})), "lift the order first")
+		refused(t, second(s.Lift(t.Context(), id, Lifting{Abandon: true})), "lift the order first")
 		s.fails("delete", nil)
 		s.after(5*time.Minute, blocked)
 		s.wasTold(1, "alarm not-undone")
@@ -235,7 +235,7 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 			"10.0.0.1":          "within reach",
 			"198.51.100.7":      "spare",
 		} {
-			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, For: time.Hour})), why)
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, Duration: time.Hour})), why)
 		}
 		gate.Address = "203.0.113.66:22"
 		refused(t, second(s.SetDevice(ctx, gate, false)), "secret anew")

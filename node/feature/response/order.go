@@ -39,11 +39,11 @@ const (
 // that applies to it.
 type Order struct {
 	docstore.Head
-	Act    string        `json:"act" enum:"block,isolate"`
-	Target string        `json:"target"`
-	Device string        `json:"device"`
-	For    time.Duration `json:"for_ns"`
-	Dry    bool          `json:"dry,omitempty"`
+	Act      string        `json:"act" enum:"block,isolate"`
+	Target   string        `json:"target"`
+	Device   string        `json:"device"`
+	Duration time.Duration `json:"for_ns"`
+	DryRun   bool          `json:"dry,omitempty"`
 
 	Reason    string       `json:"reason"`
 	By        cases.Person `json:"by,omitzero" doc:"absent: the plan"`
@@ -53,9 +53,9 @@ type Order struct {
 	Approvals []Approval   `json:"approvals,omitempty"`
 	Lifted    *Lifting     `json:"lifted,omitempty"`
 
-	State   State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
-	Asked   time.Time `json:"asked"`
-	Decided time.Time `json:"decided,omitzero"`
+	State     State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
+	Requested time.Time `json:"asked"`
+	Decided   time.Time `json:"decided,omitzero"`
 	// Began is when a check confirmed that the action was in force.
 	Began time.Time `json:"began,omitzero" doc:"when the device, asked again, showed it"`
 	// Until is when the action ends or, while the order waits for approval, when the request lapses.
@@ -80,9 +80,9 @@ type Approval struct {
 // Lifting is a request to end an order early.
 type Lifting struct {
 	Reason string `json:"reason" minLength:"1" maxLength:"500"`
-	// Forget abandons an undo that keeps failing. A person must then clean up the device.
-	Forget bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
-	Who    cases.Person `json:"who,omitzero" readOnly:"true"`
+	// Abandon abandons an undo that keeps failing. A person must then clean up the device.
+	Abandon bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
+	Who     cases.Person `json:"who,omitzero" readOnly:"true"`
 }
 
 func (o *Order) isOpen() bool { return o.Ended.IsZero() }
@@ -94,7 +94,7 @@ func (s *Service) isDue(o *Order) bool {
 	}
 	begun := o.Decided
 	if begun.IsZero() {
-		begun = o.Asked
+		begun = o.Requested
 	}
 	return s.cfg.Docs.Clock.HasPassed(begun, o.Until)
 }
@@ -125,27 +125,27 @@ const approvalTimeout = 24 * time.Hour
 // advance updates the order's state, and starts its duration once all approvals are given.
 func (o *Order) advance() {
 	o.State = Waiting
-	o.Until = o.Asked.Add(approvalTimeout)
+	o.Until = o.Requested.Add(approvalTimeout)
 	if o.nextApproval() == nil {
 		o.State = Ordered
 		o.Decided = time.Now()
-		o.Until = o.Decided.Add(o.For)
+		o.Until = o.Decided.Add(o.Duration)
 	}
 }
 
 // Request is a person's request to block or isolate an address.
 type Request struct {
-	Act     string        `json:"act" enum:"block,isolate"`
-	Target  string        `json:"target" maxLength:"64" doc:"one address"`
-	Devices []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
-	For     time.Duration `json:"for_ns"`
-	Reason  string        `json:"reason" minLength:"1" maxLength:"500"`
-	Dry     bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
+	Act      string        `json:"act" enum:"block,isolate"`
+	Target   string        `json:"target" maxLength:"64" doc:"one address"`
+	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
+	Duration time.Duration `json:"for_ns"`
+	Reason   string        `json:"reason" minLength:"1" maxLength:"500"`
+	DryRun   bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
 }
 
 // Submit gives an order to each applicable device, under the plan's rules for manual orders.
 func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
-	if r.For < time.Second || r.For > plan.MaxActDuration {
+	if r.Duration < time.Second || r.Duration > plan.MaxActDuration {
 		return nil, docstore.Invalidf("an action must last from one second to %v", plan.MaxActDuration)
 	}
 	for _, name := range r.Devices {
@@ -153,15 +153,15 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 			return nil, err
 		}
 	}
-	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.For, On: r.Devices},
-		Order{Target: r.Target, Reason: r.Reason, By: who.Person, Dry: r.Dry}, time.Now())
+	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.Duration, On: r.Devices},
+		Order{Target: r.Target, Reason: r.Reason, By: who.Person, DryRun: r.DryRun}, time.Now())
 	if err != nil {
 		return nil, err
 	}
 	for _, o := range orders {
 		if rule := s.manualRule(o); rule != nil {
 			o.applyRule(*rule)
-			if o.For > rule.For {
+			if o.Duration > rule.For {
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
@@ -175,8 +175,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 // applyRule puts a new order under a rule of the plan. A dry run needs no approval.
 func (o *Order) applyRule(a plan.Act) {
 	o.Rule = a.ID
-	o.Dry = o.Dry || a.Dry
-	if !o.Dry {
+	o.DryRun = o.DryRun || a.Dry
+	if !o.DryRun {
 		for _, role := range a.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
 		}
@@ -204,20 +204,20 @@ func (s *Service) draftOrders(
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		switch v := devices[name]; {
+		switch device := devices[name]; {
 		// Skip a device that the rule does not name, that lacks the action, that is newer than the cause, or that
 		// exempts the target.
-		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) ||
-			containsAddr(v.Exempt, target):
-		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):
+		case !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) || causedAt.Before(device.Since) ||
+			containsAddr(device.Exempt, target):
+		case a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target):
 			o := template
 			o.ID = docstore.NewID()
 			o.Act = a.Do
 			o.Target = target.String()
 			o.Device = name
-			o.For = a.For
-			o.Dry = o.Dry || v.Dry
-			o.Asked = time.Now()
+			o.Duration = a.For
+			o.DryRun = o.DryRun || device.Dry
+			o.Requested = time.Now()
 			o.applyRule(a)
 			orders = append(orders, &o)
 		}
@@ -241,7 +241,7 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	var changes []docstore.Change
 	var lines []string
 	for _, o := range orders {
-		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.For))
+		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
 	}
 	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "),
 		changes...); err != nil {
@@ -350,15 +350,15 @@ func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason stri
 // Lift ends an order now. Undoing needs no approval.
 func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
 	auditAction := "lifted"
-	if l.Forget {
+	if l.Abandon {
 		auditAction = "left on the device"
 	}
 	return s.amend(ctx, id, auditAction, func(o *Order) error {
 		o.Lifted = &l
 		switch {
-		case l.Forget && (o.State != Undoing || o.LastError == ""):
+		case l.Abandon && (o.State != Undoing || o.LastError == ""):
 			return docstore.Invalidf("only a failed undo can be abandoned: lift the order first")
-		case l.Forget:
+		case l.Abandon:
 			o.end(Failed)
 		case o.State == Waiting:
 			o.end(Declined)
@@ -379,7 +379,7 @@ func (s *Service) prune(ctx context.Context) error {
 	var removals []docstore.Change
 	for _, o := range sortedByAge(all) {
 		if !o.isOpen() && len(removals) < batchSize &&
-			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
+			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour) {
 			removals = append(removals, s.orders.Remove(o))
 		}
 	}

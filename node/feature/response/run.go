@@ -45,7 +45,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 	defer cancel()
 	s.cfg.Docs.Settle(ctx) // see the orders that the previous leader started
 
-	follower := &planFollower{Service: s, alarmed: map[string]time.Time{}}
+	follower := &planFollower{Service: s, lastLimitAlert: map[string]time.Time{}}
 	group.Go(func() {
 		s.repeat(ctx, "follow the plan", func() error {
 			return errors.Join(follower.followAlerts(ctx), follower.followIncidents(ctx), s.prune(ctx))

@@ -65,7 +65,7 @@ type Config struct {
 	UnitAt  func(address string) string // returns the ID of the unit that owns the address
 
 	// reports whether isolating a host needs two people
-	TwoPersons func() bool
+	NeedsTwoPersons func() bool
 	// reports whether the group's newest alert may come from a log line
 	FromLogs func(context.Context, *triage.Group) bool
 	Resolve  func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
@@ -144,7 +144,7 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 
 func sortedByAge(orders map[string]*Order) []*Order {
 	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int {
-		return cmp.Or(a.Asked.Compare(b.Asked), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(a.Requested.Compare(b.Requested), cmp.Compare(a.ID, b.ID))
 	})
 }
 

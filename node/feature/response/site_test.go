@@ -131,13 +131,13 @@ func newSite(t testing.TB) *site {
 		Blockable: func(a netip.Addr) error {
 			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
 		},
-		Records:    s.cases.KeyedRecords,
-		UnitAt:     func(address string) string { return map[string]string{server: "档案馆"}[address] },
-		TwoPersons: func() bool { return false },
-		FromLogs:   func(context.Context, *triage.Group) bool { return false },
-		Resolve:    func(context.Context, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
-		Audit:      func(_ context.Context, _, what string) { tell("audit " + what) },
-		Raise:      func(a *alert.Alert) { tell("alarm " + a.Rule) },
+		Records:         s.cases.KeyedRecords,
+		UnitAt:          func(address string) string { return map[string]string{server: "档案馆"}[address] },
+		NeedsTwoPersons: func() bool { return false },
+		FromLogs:        func(context.Context, *triage.Group) bool { return false },
+		Resolve:         func(context.Context, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
+		Audit:           func(_ context.Context, _, what string) { tell("audit " + what) },
+		Raise:           func(a *alert.Alert) { tell("alarm " + a.Rule) },
 		Notify: func(_ context.Context, m ...notify.Message) error {
 			tell("notice to " + m[0].To[0].Role)
 			return nil
@@ -236,7 +236,7 @@ func (s *site) wasTold(times int, text string) {
 }
 
 func (s *site) ask(act, target string, d time.Duration) string {
-	return must(s.Submit(s.t.Context(), officer, Request{Act: act, Target: target, For: d, Reason: "a test"}))[0].ID
+	return must(s.Submit(s.t.Context(), officer, Request{Act: act, Target: target, Duration: d, Reason: "a test"}))[0].ID
 }
 
 func (s *site) lift(id string) { must(s.Lift(s.t.Context(), id, Lifting{Reason: "enough"})) }

@@ -131,7 +131,7 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 
 // begin inspects the device, and stores the data needed for undoing before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
-	job, other := w.job(o)
+	job, equivalentOrder := w.job(o)
 	preexisting, warning := false, ""
 	// checked again, because the plan also gives orders and an authorisation may end while one waits
 	err := w.checkAuthorised(ctx, o, driver.ErrRefused)
@@ -140,9 +140,9 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	}
 	switch {
 	case err != nil:
-	case other != nil && !o.Dry: // the device would show our own earlier change
-		job.SavedValues = other.SavedValues
-		preexisting = other.Preexisting
+	case equivalentOrder != nil && !o.DryRun: // the device would show our own earlier change
+		job.SavedValues = equivalentOrder.SavedValues
+		preexisting = equivalentOrder.Preexisting
 	default:
 		job.SavedValues, err = w.session.Find(ctx, job)
 		if err == nil {
@@ -153,11 +153,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		warning, err = w.session.Verify(ctx, job)
 	}
 	switch {
-	case err != nil && (o.Dry || errors.Is(err, driver.ErrRefused)):
+	case err != nil && (o.DryRun || errors.Is(err, driver.ErrRefused)):
 		return w.fail(ctx, o, err)
 	case err != nil:
 		return err
-	case o.Dry:
+	case o.DryRun:
 		w.session.DryRun(job)
 		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
 	}
@@ -171,7 +171,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	}
 	// Skip the action if it is already in force, unless the device must be told the new duration.
-	if !preexisting && (other == nil || other.State != Active || w.act(o).Timed()) {
+	if !preexisting && (equivalentOrder == nil || equivalentOrder.State != Active || w.act(o).Timed()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)
@@ -263,9 +263,9 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 }
 
 func (w *worker) undo(ctx context.Context, o *Order) error {
-	job, other := w.job(o)
+	job, equivalentOrder := w.job(o)
 	// the last of several equivalent orders undoes the action
-	if !o.Preexisting && (other == nil || other.Preexisting) {
+	if !o.Preexisting && (equivalentOrder == nil || equivalentOrder.Preexisting) {
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
@@ -287,7 +287,7 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 
 // job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
 // as long as the longest of these orders.
-func (w *worker) job(o *Order) (job driver.Job, other *Order) {
+func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
 	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
 		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target &&
@@ -295,14 +295,14 @@ func (w *worker) job(o *Order) (job driver.Job, other *Order) {
 			order.State != Ordered
 	})
 	for _, p := range equivalent {
-		if other == nil || other.Preexisting {
-			other = p
+		if equivalentOrder == nil || equivalentOrder.Preexisting {
+			equivalentOrder = p
 		}
 		if p.Until.After(job.Until) {
 			job.Until = p.Until
 		}
 	}
-	return job, other
+	return job, equivalentOrder
 }
 
 func (w *worker) act(o *Order) driver.Act { return w.driver.Profile.Acts[o.Act] }
@@ -379,9 +379,9 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	if err := ctx.Err(); err != nil { // a node that is stopping is not a device failure
 		return err
 	}
-	var was Order
+	var before Order
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
-		was = *o
+		before = *o
 		change(o)
 		o.Exchanges = slices.Concat(o.Exchanges, w.exchanges)
 		if len(o.Exchanges) > exchangesMax {
@@ -394,7 +394,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	if err != nil {
 		return err
 	}
-	if o.LastError != "" && !o.Dry && (was.LastError == "" || o.State == Undoing && was.State != Undoing) {
+	if o.LastError != "" && !o.DryRun && (before.LastError == "" || o.State == Undoing && before.State != Undoing) {
 		rule := "not-done"
 		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
 		if o.State == Undoing && w.isDue(o) {
@@ -403,12 +403,12 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
-	if o.State == Active && o.Warning != "" && (was.State != Active || was.Warning == "") {
+	if o.State == Active && o.Warning != "" && (before.State != Active || before.Warning == "") {
 		w.raiseAlert("not-verified", "device:"+o.Device,
 			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
 	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
-	if o.Case != "" && stateText != "" && o.State != was.State {
+	if o.Case != "" && stateText != "" && o.State != before.State {
 		// fails if the case is closed
 		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{
 			What: cases.Noted,

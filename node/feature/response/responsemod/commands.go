@@ -170,12 +170,12 @@ func responseActCommand(act, summary string) command.Command {
 		func(f *command.Flags) command.Action {
 			r := response.Request{Act: act}
 			f.StringVar(&r.Reason, "reason", "", "why")
-			f.DurationVar(&r.For, "for", time.Hour, "how long")
+			f.DurationVar(&r.Duration, "for", time.Hour, "how long")
 			f.Alias("duration", "for")
-			f.BoolVar(&r.Dry, "dry", false, "change nothing")
+			f.BoolVar(&r.DryRun, "dry", false, "change nothing")
 			f.Var((*command.List)(&r.Devices), "on", "a device")
 			return func(ctx context.Context, c *api.Client) error {
-				if r.Reason == "" && !r.Dry {
+				if r.Reason == "" && !r.DryRun {
 					return command.Usagef("say why, with --reason")
 				}
 				r.Target = f.Args[0]
@@ -194,14 +194,14 @@ func responseActCommand(act, summary string) command.Command {
 func confirmAct(f *command.Flags, r response.Request) error {
 	devices := cmp.Or(strings.Join(r.Devices, ", "), f.T("every device that can do so"))
 	switch {
-	case r.Dry:
+	case r.DryRun:
 		return nil
 	case r.Act == "isolate":
 		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.",
-			r.Target, r.For, devices)
+			r.Target, r.Duration, devices)
 	}
 	return f.Confirm("Address %s will be blocked for %s, on %s. Everybody behind that address will lose access.",
-		r.Target, r.For, devices)
+		r.Target, r.Duration, devices)
 }
 
 func actsText(e command.Env, acts []string) string {
@@ -313,11 +313,11 @@ func approveCommand() command.Command {
 					o, err := GetOrder(ctx, c, f.Args[0])
 					if err == nil {
 						err = confirmAct(f, response.Request{
-							Act:     o.Act,
-							Target:  o.Target,
-							Devices: []string{o.Device},
-							For:     o.For,
-							Dry:     o.Dry,
+							Act:      o.Act,
+							Target:   o.Target,
+							Devices:  []string{o.Device},
+							Duration: o.Duration,
+							DryRun:   o.DryRun,
 						})
 					}
 					if err != nil {
@@ -343,7 +343,7 @@ func liftCommand() command.Command {
 						return err
 					}
 				}
-				o, err := LiftOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Forget: *forget})
+				o, err := LiftOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Abandon: *forget})
 				if *forget {
 					return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
 				}

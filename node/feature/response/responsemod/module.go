@@ -72,19 +72,19 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
-		Site:       m.Site,
-		Docs:       m.Documents(),
-		IsLeader:   m.Cluster.IsLeader,
-		Logger:     m.Log.With("part", "linkage"),
-		Agents:     response.Agents(m.hosts.Service),
-		Plan:       func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
-		Incidents:  m.cases.Engine,
-		Alerts:     m.triage.Service.Service,
-		LastAlert:  m.records.Reader.End,
-		Inside:     func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
-		Blockable:  func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
-		TwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
-		FromLogs:   m.fromLogs,
+		Site:            m.Site,
+		Docs:            m.Documents(),
+		IsLeader:        m.Cluster.IsLeader,
+		Logger:          m.Log.With("part", "linkage"),
+		Agents:          response.Agents(m.hosts.Service),
+		Plan:            func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
+		Incidents:       m.cases.Engine,
+		Alerts:          m.triage.Service.Service,
+		LastAlert:       m.records.Reader.End,
+		Inside:          func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		Blockable:       func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
+		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
+		FromLogs:        m.fromLogs,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},

@@ -94,7 +94,7 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		Summary: "Give one device a dry order",
 	},
 		func(ctx context.Context, caller cases.Caller, in *trialInput) ([]*response.Order, error) {
-			in.Body.Dry = true
+			in.Body.DryRun = true
 			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, caller, in.Body)
 		})
