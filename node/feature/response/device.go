@@ -17,17 +17,20 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Device is a firewall, switch or cloud that carries out orders. Its ID is its name.
+// Device is a firewall, switch or cloud that carries out orders, which are requests to block or isolate an address. Its
+// ID is its name.
 type Device struct {
 	docstore.Head
 	driver.Access
-	Profile  string   `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
+	Profile string `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
+	// Text is the device's profile: the YAML that describes how to block or isolate on this kind of device.
 	Text     string   `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
 	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
 	// Exempt lists the addresses and networks that the device never blocks or isolates.
 	Exempt []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
 	// Dry makes every new order a dry run.
-	Dry  bool     `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
+	Dry bool `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
+	// Acts lists the actions that the profile supports: block, isolate or both.
 	Acts []string `json:"acts,omitempty" readOnly:"true"`
 	// Leased reports whether the device undoes its actions by itself when this site stops renewing them.
 	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
@@ -78,7 +81,7 @@ func (s *Service) driverOf(device *Device) (*driver.Device, error) {
 // deviceNamePattern is compiled lazily, because it takes a megabyte, which a host agent must not spend.
 var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
-// SetDevice adds or changes a device. owner is true if the caller owns the node's machine.
+// SetDevice adds or changes a device. isMachineOwner is true if the caller owns the node's machine.
 func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner bool) (Device, error) {
 	if !deviceNamePattern().MatchString(device.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
@@ -129,6 +132,8 @@ func (s *Service) fillDefaults(device *Device) error {
 		return err
 	}
 	old := all[device.ID]
+	// Copy the built-in profile if the device is new, its profile or text has changed, or it has a setting that its
+	// stored copy lacks. Otherwise the device keeps that copy.
 	if device.Profile != "" &&
 		(old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
 		device.Text = driver.Shipped()[device.Profile]

@@ -20,8 +20,8 @@ const (
 	groupsMax   = 10_000
 )
 
-// planFollower gives the orders that the plan requires. It reads its earlier orders from the ledger, so any leader can
-// take over.
+// planFollower gives the orders (to block or isolate an address on a device) that the site's emergency plan requires.
+// It reads its earlier orders from the ledger, so any leader can take over.
 type planFollower struct {
 	*Service
 	lastAlert       string
@@ -42,8 +42,11 @@ type cause struct {
 // followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
 // sites below.
 func (f *planFollower) followAlerts(ctx context.Context) error {
+	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), Whom selects the
+	// attacker or the target, For is the duration, and Most is the maximum number of addresses per hour.
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(a plan.Act) bool { return a.Alert == nil })
 	last, err := f.cfg.LastAlert()
+	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
 	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
 		return err
 	}
@@ -57,6 +60,8 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
 			target := targetOf(a, &g)
+			// A group triggers the rule if it is neither a false positive nor done, matches the rule, and yields an
+			// address that the rule may act on.
 			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone &&
 				a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
 				causes = append(causes, cause{
@@ -137,12 +142,14 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 	for _, step := range v.Tasks {
 		a := step.ResponseAction
 		switch {
+		// The step has no response action, or is not completed yet.
 		case a == nil || step.Done.IsZero():
 		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
 			// Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
 			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool {
 				return o.Case == number && o.Rule == a.ID
 			}))
+		// The action's duration, counted from the completion of the step, has not passed yet.
 		case time.Since(step.Done) < a.For:
 			var causes []cause
 			for _, target := range f.targets(*a, &v) {

@@ -35,8 +35,8 @@ const (
 	Tried    State = "tried"
 )
 
-// Order is one action on one device. By is empty if the emergency plan gave the order, and Rule names the plan's rule
-// that applies to it.
+// Order is one action on one device: to block or isolate an address. By is empty if the emergency plan gave the order,
+// and Rule names the plan's rule that applies to it. The API and the audit trail call this feature "linkage".
 type Order struct {
 	docstore.Head
 	Act      string        `json:"act" enum:"block,isolate"`
@@ -80,7 +80,7 @@ type Approval struct {
 // Lifting is a request to end an order early.
 type Lifting struct {
 	Reason string `json:"reason" minLength:"1" maxLength:"500"`
-	// Abandon abandons an undo that keeps failing. A person must then clean up the device.
+	// Abandon gives up an undo that keeps failing. A person must then clean up the device.
 	Abandon bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
 	Who     cases.Person `json:"who,omitzero" readOnly:"true"`
 }
@@ -209,6 +209,7 @@ func (s *Service) draftOrders(
 		// exempts the target.
 		case !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) || causedAt.Before(device.Since) ||
 			containsAddr(device.Exempt, target):
+		// A device blocks any address, but isolates only hosts in its networks, if it lists any.
 		case a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target):
 			o := template
 			o.ID = docstore.NewID()
@@ -378,6 +379,7 @@ func (s *Service) prune(ctx context.Context) error {
 	}
 	var removals []docstore.Change
 	for _, o := range sortedByAge(all) {
+		// An ended order can go if no case or alert group caused it, or if its duration passed more than an hour ago.
 		if !o.isOpen() && len(removals) < batchSize &&
 			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour) {
 			removals = append(removals, s.orders.Remove(o))

@@ -57,6 +57,7 @@ type Config struct {
 	Alerts    Alerts
 	LastAlert func() (string, error) // returns a value that changes with every alert
 
+	// HasHolder reports whether anyone holds a role of the emergency plan.
 	HasHolder func(role string) bool
 	Inside    func(netip.Addr) bool  // reports whether the address belongs to a network that the site protects
 	Blockable func(netip.Addr) error // refuses addresses that the site depends on
@@ -130,6 +131,7 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 		row := *o
 		row.Exchanges = nil
 		switch {
+		// The order does not match the search text.
 		case !strings.Contains(strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " "), f.Text):
 		case o.isOpen():
 			overview.Orders = append(overview.Orders, row)

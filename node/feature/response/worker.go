@@ -115,8 +115,10 @@ func (w *worker) mostUrgent() *Order {
 // serve takes the next step for an order. An order is due when it has expired or was lifted.
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
+	// The order expired before the device carried it out.
 	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
 		return w.fail(ctx, o, errors.New(cmp.Or(o.LastError, "its time was over before it could be carried out")))
+	// The order was lifted or lapsed before the device changed, so there is nothing to undo.
 	case w.isDue(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
 	case w.isDue(o) || o.State == Undoing:
@@ -242,6 +244,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 			})
 		}
 	}
+	// Repeat the action if the device has lost it, or if it is our own and has a lease to renew.
 	if err == nil && (!inForce || !o.Preexisting && w.act(o).Lease > 0) {
 		err = w.session.Do(ctx, job)
 	}
@@ -262,6 +265,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 	})
 }
 
+// undo reverts an action and ends its order. An order that never came into force ends as Failed.
 func (w *worker) undo(ctx context.Context, o *Order) error {
 	job, equivalentOrder := w.job(o)
 	// the last of several equivalent orders undoes the action
@@ -394,6 +398,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	if err != nil {
 		return err
 	}
+	// Raise an alert at a real order's first error, and again if the order enters Undoing with an error.
 	if o.LastError != "" && !o.DryRun && (before.LastError == "" || o.State == Undoing && before.State != Undoing) {
 		rule := "not-done"
 		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
@@ -403,6 +408,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
+	// Raise an alert when an order is first both active and has a warning.
 	if o.State == Active && o.Warning != "" && (before.State != Active || before.Warning == "") {
 		w.raiseAlert("not-verified", "device:"+o.Device,
 			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
