@@ -234,7 +234,7 @@ func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
 	withCloud(t, "huawei", func(t *testing.T, s *site, c *cloud) {
 		v := c.device()
 		delete(v.Settings, "vpc")
-		v.Text = regexp.MustCompile(`(?m)^settings:.*$`).ReplaceAllString(driver.Shipped()["huawei"],
+		v.Text = regexp.MustCompile(`(?m)^settings:.*$`).ReplaceAllString(driver.BuiltinProfiles()["huawei"],
 			`settings: {project: "", quarantine: ""}`)
 		v.Acts = []string{plan.Isolate}
 		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))

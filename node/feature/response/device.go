@@ -55,7 +55,7 @@ type Profile struct {
 
 // Profiles lists the built-in profiles.
 func Profiles() (list []Profile, err error) {
-	texts := driver.Shipped()
+	texts := driver.BuiltinProfiles()
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		p, err := driver.Read([]byte(texts[name]))
 		if err != nil {
@@ -136,11 +136,11 @@ func (s *Service) fillDefaults(device *Device) error {
 	// stored copy lacks. Otherwise the device keeps that copy.
 	if device.Profile != "" &&
 		(old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
-		device.Text = driver.Shipped()[device.Profile]
+		device.Text = driver.BuiltinProfiles()[device.Profile]
 	}
 	if device.Text == "" {
 		return docstore.Invalidf("a device wants a description, or one of the profiles %s",
-			strings.Join(slices.Sorted(maps.Keys(driver.Shipped())), ", "))
+			strings.Join(slices.Sorted(maps.Keys(driver.BuiltinProfiles())), ", "))
 	}
 	device.Since = time.Now().Truncate(time.Second)
 	if old == nil {

@@ -173,7 +173,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	}
 	// Skip the action if it is already in force, unless the device must be told the new duration.
-	if !preexisting && (equivalentOrder == nil || equivalentOrder.State != Active || w.act(o).Timed()) {
+	if !preexisting && (equivalentOrder == nil || equivalentOrder.State != Active || w.act(o).TakesDuration()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)

@@ -31,7 +31,7 @@ func TestAProfileNamesTheAnswersThatAreRepeated(t *testing.T) {
 }
 
 func TestACloudsAnswersAreToldApart(t *testing.T) {
-	p := must(Read([]byte(Shipped()["alibaba"])))
+	p := must(Read([]byte(BuiltinProfiles()["alibaba"])))
 	for _, c := range []struct {
 		status int
 		body   string
@@ -71,7 +71,7 @@ func FuzzSecurityGroups(f *testing.F) {
 	f.Fuzz(func(t *testing.T, answer string) {
 		for name := range securityGroupPaths {
 			d := &Device{
-				Profile: must(Read([]byte(Shipped()[name]))),
+				Profile: must(Read([]byte(BuiltinProfiles()[name]))),
 				Access:  Access{Settings: map[string]string{"vpc": "v", "quarantine": "q"}},
 			}
 			line := Agents(func(context.Context, []string) (string, error) { return answer, nil })

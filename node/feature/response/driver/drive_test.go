@@ -114,7 +114,7 @@ func TestAHostileDevice(t *testing.T) {
 }
 
 func FuzzProfile(f *testing.F) {
-	for name, text := range Shipped() {
+	for name, text := range BuiltinProfiles() {
 		if _, err := Read([]byte(text)); err != nil {
 			f.Errorf("%s: %v", name, err)
 		}

@@ -31,8 +31,8 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		return g, cmp.Or(err, errNoRules)
 	}
 	found := list.SecurityGroups.SecurityGroup
-	if len(found) != 1 || found[0].VPC != cmp.Or(values.one("vpc"), found[0].VPC) {
-		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.one("quarantine"), values.one("vpc"))
+	if len(found) != 1 || found[0].VPC != cmp.Or(values.scalar("vpc"), found[0].VPC) {
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"), values.scalar("vpc"))
 	}
 	g.openOutbound = found[0].Type != "enterprise"
 
@@ -40,7 +40,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",
 		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"},
 	}
-	for first, n := step.Send, 0; n < pagesMax; n++ {
+	for firstPageRequest, n := step.Send, 0; n < pagesMax; n++ {
 		var page struct {
 			InnerAccessPolicy, NextToken string
 			Permissions                  *struct{ Permission []alibabaRule }
@@ -51,7 +51,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		// this policy takes precedence over all rules
 		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
-				"and drop all outbound traffic", ErrLeaks, values.one("quarantine"))
+				"and drop all outbound traffic", ErrLeaks, values.scalar("quarantine"))
 		}
 		for _, r := range page.Permissions.Permission {
 			g.rules = append(g.rules, r.rule())
@@ -59,7 +59,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		if page.NextToken == "" {
 			return g, nil
 		}
-		step.Send = first + "&NextToken=${next|query}"
+		step.Send = firstPageRequest + "&NextToken=${next|query}"
 		values["next"] = []string{page.NextToken}
 	}
 	return g, errors.New("the list of rules has too many pages")

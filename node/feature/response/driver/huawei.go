@@ -27,7 +27,7 @@ type subnet struct {
 // subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC.
 func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
-	if emptyIfAny(values.one("vpc"), anyVPC) != "" {
+	if emptyIfAny(values.scalar("vpc"), anyVPC) != "" {
 		first += "&vpc_id=${vpc}"
 	}
 	for step, n := (Step{Send: first}), 0; n < pagesMax; n++ {
@@ -51,7 +51,7 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
 	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 ||
-		emptyIfAny(values.one("vpc"), anyVPC) == "" {
+		emptyIfAny(values.scalar("vpc"), anyVPC) == "" {
 		return steps, nil
 	}
 	subnets, err := s.subnets(ctx, values)
@@ -63,10 +63,10 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 		return err == nil && p.Contains(j.Target)
 	}
 	i := slices.IndexFunc(subnets, func(s subnet) bool {
-		return s.VPC == values.one("vpc") && (containsTarget(s.CIDR) || containsTarget(s.CIDR6))
+		return s.VPC == values.scalar("vpc") && (containsTarget(s.CIDR) || containsTarget(s.CIDR6))
 	})
 	if i < 0 {
-		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, values.one("vpc"), j.Target)
+		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, values.scalar("vpc"), j.Target)
 	}
 	values["network_id"] = []string{cmp.Or(subnets[i].Network, subnets[i].ID)}
 	steps[search].Send += "&network_id=${network_id|query}"
@@ -76,7 +76,7 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 // huaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
 // VPC.
 func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string, err error) {
-	if values.one("port") == "" {
+	if values.scalar("port") == "" {
 		return "", nil
 	}
 	var answer struct {
@@ -89,9 +89,9 @@ func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string
 	}
 	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
 		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks,
-			values.one("port"))
+			values.scalar("port"))
 	}
-	if emptyIfAny(values.one("vpc"), anyVPC) != "" {
+	if emptyIfAny(values.scalar("vpc"), anyVPC) != "" {
 		return "", nil
 	}
 	subnets, err := s.subnets(ctx, values)

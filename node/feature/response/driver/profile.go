@@ -55,8 +55,8 @@ type Act struct {
 	Settle time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
 
-// Timed reports whether the device is given the action's duration, and so must be updated when it changes.
-func (a Act) Timed() bool {
+// TakesDuration reports whether the device is given the action's duration, and so must be updated when it changes.
+func (a Act) TakesDuration() bool {
 	return slices.ContainsFunc(a.Do, func(s Step) bool { return strings.Contains(s.String(), "${seconds") })
 }
 
@@ -89,8 +89,8 @@ const (
 //go:embed profiles
 var shipped embed.FS
 
-// Shipped returns the texts of the built-in profiles, by name.
-func Shipped() map[string]string {
+// BuiltinProfiles returns the texts of the built-in profiles, by name.
+func BuiltinProfiles() map[string]string {
 	texts := map[string]string{}
 	files, _ := shipped.ReadDir("profiles") // cannot fail: the files are embedded
 	for _, f := range files {
@@ -163,7 +163,7 @@ func (a Act) check(name string, known Values) error {
 		return errors.New("the acts are block and isolate")
 	case len(a.Do) == 0 || len(a.Undo) == 0 || a.Check.Present == "":
 		return errors.New("an action requires do, undo, and a check with present")
-	case a.Lease != 0 && !a.Timed():
+	case a.Lease != 0 && !a.TakesDuration():
 		return errors.New("a lease wants ${seconds} in a step of do")
 	case a.Lease != 0 && a.Lease < minLease || a.Settle > maxSettle:
 		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)

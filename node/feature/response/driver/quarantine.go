@@ -54,14 +54,14 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	case errors.Is(err, ErrLeaks), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
-		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.one("quarantine"),
+		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.scalar("quarantine"),
 			err), nil
 	}
 	if leak := g.findLeak(); leak != "" {
-		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.one("quarantine"), leak)
+		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.scalar("quarantine"), leak)
 	}
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
-		g.warning = v.one("quarantine") +
+		g.warning = v.scalar("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
 	return g.warning, nil

@@ -177,9 +177,9 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 }
 
 // Await polls until the device shows the wanted state, for at most the action's Settle time.
-func (s *Session) Await(ctx context.Context, j Job, want bool) error {
+func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
 	for end := time.Now().Add(s.profile.Acts[j.Act].Settle); ; {
-		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == want {
+		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == wantInForce {
 			return err
 		}
 		if !time.Now().Before(end) {

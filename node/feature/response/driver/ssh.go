@@ -144,10 +144,10 @@ func (s *shellTransport) read(minBytes int) (string, error) {
 	for piece := make([]byte, 4096); len(text) <= answerBytesMax; {
 		n, err := s.stdout.Read(piece)
 		text = append(text, piece[:n]...)
-		last := bytes.LastIndexByte(text, '\n') + 1
-		if last >= minBytes && len(text)-last < terminalColumns &&
-			s.prompt.Match(terminalControls.ReplaceAll(text[last:], nil)) {
-			return string(terminalControls.ReplaceAll(text[:last], nil)), nil
+		lastLineStart := bytes.LastIndexByte(text, '\n') + 1
+		if lastLineStart >= minBytes && len(text)-lastLineStart < terminalColumns &&
+			s.prompt.Match(terminalControls.ReplaceAll(text[lastLineStart:], nil)) {
+			return string(terminalControls.ReplaceAll(text[:lastLineStart], nil)), nil
 		}
 		if err != nil {
 			return string(terminalControls.ReplaceAll(text, nil)), err

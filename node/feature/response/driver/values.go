@@ -25,10 +25,10 @@ var (
 
 // withJob returns a copy of v that also has the job's values.
 func (v Values) withJob(j Job, lease time.Duration) Values {
-	left := max(time.Until(j.Until), 0) + time.Second
+	remaining := max(time.Until(j.Until), 0) + time.Second
 	family := "6"
 	if lease > 0 {
-		left = min(left, lease)
+		remaining = min(remaining, lease)
 	}
 	if j.Target.Is4() {
 		family = "4"
@@ -39,13 +39,13 @@ func (v Values) withJob(j Job, lease time.Duration) Values {
 		"address": {j.Target.WithZone("").String()},
 		"family":  {family},
 		"bits":    {strconv.Itoa(j.Target.BitLen())},
-		"seconds": {strconv.Itoa(int(left.Seconds()))},
+		"seconds": {strconv.Itoa(int(remaining.Seconds()))},
 	})
 	return all
 }
 
-// one returns a setting, or a kept value that is not a list.
-func (v Values) one(name string) string { return strings.Join(v[name], "") }
+// scalar returns a setting, or a kept value that is not a list.
+func (v Values) scalar(name string) string { return strings.Join(v[name], "") }
 
 func (v Values) fill(text string, escape func(string) string) (_ string, err error) {
 	text = placeholder.ReplaceAllStringFunc(text, func(found string) string {
@@ -119,7 +119,7 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 // maskLongerIPv6 replaces the IPv6 addresses in a response that contain the job's address as a substring. A pattern
 // would match them, because each colon is a word boundary.
 func (v Values) maskLongerIPv6(answer string) string {
-	address := v.one("address")
+	address := v.scalar("address")
 	if !strings.Contains(address, ":") {
 		return answer
 	}
