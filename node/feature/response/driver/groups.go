@@ -12,8 +12,8 @@ import (
 
 var errNoRules = errors.New("the answer has no list of rules")
 
-// alibabaGroup reads the quarantine group in two calls, because its type is in the list of groups and its rules are in
-// its attributes.
+// alibabaGroup reads the quarantine group, the security group into which isolated machines are moved. That takes two
+// calls, because its type is in the list of groups and its rules are in its attributes.
 func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {
@@ -31,6 +31,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		return g, cmp.Or(err, errNoRules)
 	}
 	found := list.SecurityGroups.SecurityGroup
+	// The group must exist and, if the machine's VPC is known, belong to that VPC.
 	if len(found) != 1 || found[0].VPC != cmp.Or(values.scalar("vpc"), found[0].VPC) {
 		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"), values.scalar("vpc"))
 	}
@@ -92,7 +93,8 @@ func (a alibabaRule) rule() rule {
 	if r.outbound {
 		peer, own = own, peer
 	}
-	// A rule that restricts the machine's own side does not apply to all traffic.
+	// Any restriction on the ports or on the machine's own address is recorded in ports, so that the rule does not
+	// count as applying to all traffic.
 	r.peer = peer
 	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
 		emptyIfAny(own, allIPv4, allIPv6))

@@ -168,6 +168,7 @@ func (a Act) check(name string, known Values) error {
 	case a.Lease != 0 && a.Lease < minLease || a.Settle > maxSettle:
 		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
+	// Validate the steps with a dummy job, which defines ${address}, ${seconds} and the other job values.
 	known = known.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
 	err := validateSteps(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
 	for _, pattern := range []string{a.Check.Present, a.Check.Absent} {

@@ -60,6 +60,7 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if leak := g.findLeak(); leak != "" {
 		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.scalar("quarantine"), leak)
 	}
+	// Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
 		g.warning = v.scalar("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"

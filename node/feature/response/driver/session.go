@@ -262,6 +262,7 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 // redact removes secrets from a text and truncates it for an Exchange.
 func (s *Session) redact(text string) string {
 	for _, secret := range s.secrets {
+		// A secret may appear literally, escaped for a URL, or quoted as JSON.
 		if inJSON, _ := format([]string{secret}, "json", ""); secret != "" {
 			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)
 		}

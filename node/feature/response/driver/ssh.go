@@ -145,6 +145,7 @@ func (s *shellTransport) read(minBytes int) (string, error) {
 		n, err := s.stdout.Read(piece)
 		text = append(text, piece[:n]...)
 		lastLineStart := bytes.LastIndexByte(text, '\n') + 1
+		// The prompt is the unfinished last line, which must be shorter than the terminal's width.
 		if lastLineStart >= minBytes && len(text)-lastLineStart < terminalColumns &&
 			s.prompt.Match(terminalControls.ReplaceAll(text[lastLineStart:], nil)) {
 			return string(terminalControls.ReplaceAll(text[:lastLineStart], nil)), nil

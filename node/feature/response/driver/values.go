@@ -44,9 +44,10 @@ func (v Values) withJob(j Job, lease time.Duration) Values {
 	return all
 }
 
-// scalar returns a setting, or a kept value that is not a list.
+// scalar returns a value that is not a list: a setting, or a value that a step has extracted from a response.
 func (v Values) scalar(name string) string { return strings.Join(v[name], "") }
 
+// fill replaces each placeholder in text with its formatted value, passed through escape.
 func (v Values) fill(text string, escape func(string) string) (_ string, err error) {
 	text = placeholder.ReplaceAllStringFunc(text, func(found string) string {
 		m := placeholder.FindStringSubmatch(found)
