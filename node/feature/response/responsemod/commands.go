@@ -220,10 +220,10 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 			(o.State != response.Active || o.Lifted != nil)
 	}
 	var printed []string
-	end := time.Now().Add(3 * time.Minute)
+	deadline := time.Now().Add(3 * time.Minute)
 	progress := f.Env.Progress()
 	for i := range orders {
-		for err == nil && underWay(orders[i]) && time.Now().Before(end) {
+		for err == nil && underWay(orders[i]) && time.Now().Before(deadline) {
 			progress.Count("devices that have answered", int64(i), int64(len(orders)))
 			<-time.After(100 * time.Millisecond)
 			orders[i], err = GetOrder(ctx, c, orders[i].ID)

@@ -135,12 +135,12 @@ func commands() []command.Command {
 
 // auditAct writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
 // falls back to the recorder if the ledger refuses the entry.
-func (m *Module) auditAct(ctx context.Context, object, what string) {
-	body, err := audit.Event{Object: object, Action: what}.Encode()
+func (m *Module) auditAct(ctx context.Context, object, action string) {
+	body, err := audit.Event{Object: object, Action: action}.Encode()
 	if err == nil {
 		_, err = m.Table(schema.TableAudit).Propose(ctx, ledger.Command{Kind: audit.KindEvent, Body: body})
 	}
 	if err != nil {
-		m.Recorder.RecordEvent(ctx, object, what)
+		m.Recorder.RecordEvent(ctx, object, action)
 	}
 }
