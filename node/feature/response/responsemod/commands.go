@@ -14,6 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// profilesCommand lists the built-in profiles. A profile describes how one kind of device blocks or isolates an
+// address.
 func profilesCommand() command.Command {
 	return command.Command{
 		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
@@ -61,9 +63,12 @@ fingerprint to compare.
 
     fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`,
 		func(f *command.Flags) command.Action {
+			// --at is the device's address, --login its user name, and --spare lists the addresses that it never acts
+			// on.
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
+			// --dry makes every new order on the device a dry run.
 			f.Bool("dry", false, "on trial")
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
@@ -212,7 +217,8 @@ func actsText(e command.Env, acts []string) string {
 	return strings.Join(words, ",")
 }
 
-// followOrders prints orders once their devices have answered.
+// followOrders prints orders once their devices have answered, waiting up to three minutes. err is the error of the
+// call that returned the orders.
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
 	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
 	underWay := func(o response.Order) bool {

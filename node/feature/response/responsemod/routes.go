@@ -24,6 +24,8 @@ const (
 	RouteOrder    = RouteOrders + "/{id}"
 )
 
+// handleAsMember registers a route whose handler receives the caller's roles in the emergency plan. It converts
+// response.ErrNotAllowed into a problem.
 func handleAsMember[I, O any](
 	router *api.Router,
 	engine casesmod.CasesPort,
