@@ -114,8 +114,8 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	if err != nil {
 		return nil, err
 	}
-	covers := func(around target) bool { return around.covers(t) }
-	var allowed, later, ended *Permit
+	covers := func(outer target) bool { return outer.covers(t) }
+	var allowed, notYetValid, ended *Permit
 	for _, g := range grants {
 		switch {
 		case slices.ContainsFunc(g.exclude, covers):
@@ -125,7 +125,7 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 		case !at.Before(g.Until):
 			ended = cmp.Or(ended, g.Permit)
 		case at.Before(g.From) || !g.inHours(at):
-			later = g.Permit
+			notYetValid = g.Permit
 		case allowed == nil || g.Rate < allowed.Rate:
 			allowed = g.Permit
 		}
@@ -133,11 +133,11 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	switch {
 	case allowed != nil:
 		return allowed, nil
-	case later != nil && at.Before(later.From):
-		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, later.Reference, t,
-			beijing.Format(later.From, time.DateOnly))
-	case later != nil:
-		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, later.Reference, t, later.Hours)
+	case notYetValid != nil && at.Before(notYetValid.From):
+		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, notYetValid.Reference, t,
+			beijing.Format(notYetValid.From, time.DateOnly))
+	case notYetValid != nil:
+		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, notYetValid.Reference, t, notYetValid.Hours)
 	case ended != nil:
 		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t,
 			beijing.Format(ended.Until, time.DateOnly))
