@@ -32,7 +32,7 @@ const (
 	validityMax = 3 * 366 * 24 * time.Hour
 )
 
-// Permit is one authorisation.
+// Permit is one authorisation: the owner's written consent to probing the listed targets.
 type Permit struct {
 	docstore.Head
 	Reference string    `json:"reference" maxLength:"128" doc:"number or title of the written authorisation"`
