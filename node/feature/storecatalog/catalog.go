@@ -17,7 +17,7 @@ import (
 // countWindow is how far back events are counted. Counting half a year of them would take minutes at a province.
 const countWindow = 24 * time.Hour
 
-var errNodeSilent = errors.New("a node of the site does not answer")
+var errNodeNotAnswering = errors.New("a node of the site does not answer")
 
 // StoredClass is one class of data at a site.
 type StoredClass struct {
@@ -70,7 +70,7 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 		packets.Count = packets.Count + n.EvidenceFiles
 	}
 	if !allAnswered {
-		packets.Error = errNodeSilent.Error()
+		packets.Error = errNodeNotAnswering.Error()
 	}
 	sortNodes(packets.Nodes)
 	replicated := func(class StoredClass, count Counter) StoredClass {
