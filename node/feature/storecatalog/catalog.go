@@ -25,8 +25,9 @@ type StoredClass struct {
 	Store     string `json:"store" enum:"events,logs,files,ledger,observations"`
 	Placement string `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
 	// Days is the retention. It is zero for a class that is not deleted by age.
-	Days    int         `json:"days,omitempty" doc:"it is kept; absent: not by age"`
-	Count   uint64      `json:"count"`
+	Days  int    `json:"days,omitempty" doc:"it is kept; absent: not by age"`
+	Count uint64 `json:"count"`
+	// Counted says which records Count includes.
 	Counted string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
 	Nodes   []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
 	// Query is the search expression that selects the class in its store.
