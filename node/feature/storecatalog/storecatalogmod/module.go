@@ -32,7 +32,8 @@ type Module struct {
 	catalog storecatalog.Catalog
 }
 
-// New returns the module, not yet open.
+// New returns the module, not yet open. Most counters request a page of one item, because they need only the totals
+// that come with it.
 func New(
 	records *recordsmod.Module, search *searchmod.Module, incidents *casesmod.Module, intel *threatintelmod.Module,
 	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
@@ -65,6 +66,7 @@ func New(
 			return page.InForce, err
 		},
 		Assets: func(ctx context.Context) (int, error) {
+			// The last argument leaves out the assets' vulnerabilities and attacks.
 			l, err := inventory.Service.Search(ctx, assets.Filter{Limit: 1}, false)
 			return l.Total, err
 		},
