@@ -121,8 +121,8 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })...)
 }
 
-// Guards returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
-func (svc *Service) Guards() func(*claim.Claim) string {
+// GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
+func (svc *Service) GuardFunc() func(*claim.Claim) string {
 	v := svc.view.Load()
 	ownGuard := sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {

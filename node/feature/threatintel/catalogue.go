@@ -56,7 +56,7 @@ func ownCatalogueSources(
 	if len(manualEntries) > 0 {
 		manual := catalogueSource{Name: claim.ManualSource, Kind: claim.ManualSource, Trust: 100}
 		for _, id := range slices.Sorted(maps.Keys(manualEntries)) {
-			manual.InlineClaims = append(manual.InlineClaims, manualEntries[id].Statement)
+			manual.InlineClaims = append(manual.InlineClaims, manualEntries[id].OwnClaim)
 		}
 		slices.SortStableFunc(manual.InlineClaims, func(a, b datedClaim) int { return a.Added.Compare(b.Added) })
 		list = append(list, manual)

@@ -32,7 +32,7 @@ var ErrFeed = errors.New("the feed returned no data")
 // isSilent reports whether a feed has delivered nothing for a day (T/DSAG 003 §6.6.2), or a file source has not been
 // updated for a month (LD/T 04 §10).
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
-	quiet := clock.Age(cmp.Or(d.LastUpdate, d.Since))
+	quiet := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
 	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) ||
 		quiet >= month && d.Kind == KindFile
 }
@@ -45,16 +45,16 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 		return 0, errs
 	}
 	for name, doc := range sources {
-		pause := time.Duration(doc.Hours) * time.Hour
+		interval := time.Duration(doc.Hours) * time.Hour
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
 		// by now, the parts would have arrived if another node had them
 		partsLost := loaded.waiting && time.Since(doc.LastUpdate) >= pullRetryDelay
 		if doc.Error != "" || doc.More || partsLost {
-			pause = pullRetryDelay
+			interval = pullRetryDelay
 		}
 		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
 		switch {
-		case doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= pause:
+		case doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= interval:
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
@@ -81,7 +81,7 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 		Entity:   "source:" + doc.Name,
 	}
 	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", doc.Name,
-		time.Since(cmp.Or(doc.LastUpdate, doc.Since)).Hours())
+		time.Since(cmp.Or(doc.LastUpdate, doc.CreatedAt)).Hours())
 	a.Metadata = map[string][]string{"title_zh": {"情报来源 " + doc.Name + " 停止更新"}}
 	if doc.isPulled() {
 		a.Severity = 2
@@ -112,7 +112,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		doc.Cursor = ""
 	}
 	// The delivery replaces the source's claims if it is a whole list, or a feed that is read again from the start.
-	d := &delivery{format: doc.Kind, complete: doc.Kind == KindURL || doc.Cursor == "" && len(doc.Parts) > 0}
+	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || doc.Cursor == "" && len(doc.Parts) > 0}
 	if err = d.pull(ctx, &doc); err == nil {
 		svc.writeMu.Lock()
 		defer svc.writeMu.Unlock()

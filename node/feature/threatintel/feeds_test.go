@@ -199,7 +199,7 @@ func TestNoSpellingLetsAFeedAccuseEverybodyOrUs(t *testing.T) {
 
 func TestASiteBelowCannotCallTheInternetItsOwn(t *testing.T) {
 	s := newSite(t)
-	s.cfg.Own = func() []string {
+	s.cfg.OwnHosts = func() []string {
 		return []string{"0.0.0.0/0", "128[.]0.0.0/1", "http://com.cn/", "https://portal.example/"}
 	}
 	s.take("cert", "203.0.113.7\nbad.com.cn\nportal.example", false)

@@ -41,7 +41,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		case err != nil:
 			return 0, err
 		// No claim is new. Search for the most recent ones a second time, once recheckDelay has passed.
-		case maps.EqualFunc(targets.through, done, time.Time.Equal):
+		case maps.EqualFunc(targets.progress, done, time.Time.Equal):
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
@@ -65,24 +65,24 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		if err != nil {
 			return 0, err
 		}
-		return recheckDelay, svc.hunts.Put(name, targets.through)
+		return recheckDelay, svc.hunts.Put(name, targets.progress)
 	}
 }
 
 // huntTargets holds the claims for one search. through is the progress to store once the search succeeds.
 type huntTargets struct {
-	claims  []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
-	knownAt time.Time     // later events were matched against the claims on arrival
-	through huntProgress
+	claims   []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
+	knownAt  time.Time     // later events were matched against the claims on arrival
+	progress huntProgress
 }
 
 func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (huntTargets, error) {
-	targets := huntTargets{knownAt: time.Now(), through: huntProgress{}}
+	targets := huntTargets{knownAt: time.Now(), progress: huntProgress{}}
 	for i, s := range v.sources {
 		if (s.Kind == claim.ManualSource) != manual {
 			continue
 		}
-		targets.through[s.id()] = s.newest()
+		targets.progress[s.id()] = s.newest()
 		if err := svc.reader(v).eachClaimSince(i, done[s.id()], func(d datedClaim) bool {
 			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
 				targets.claims = append(targets.claims, d.Claim)

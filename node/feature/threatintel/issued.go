@@ -59,17 +59,17 @@ func isEntry(line string) bool {
 
 // includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
 // force here.
-func (svc *Service) includeVersionsForBelow(list issue.Standing) (issue.Standing, error) {
+func (svc *Service) includeVersionsForBelow(standing issue.Standing) (issue.Standing, error) {
 	// Leave out a policy that is withdrawn or has expired.
-	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(svc.cfg.Tree, list.Newest, svc.cfg.Site) &&
-		!terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
-		below, err := svc.cfg.Documents.DocumentInfo(list.Key)
+	if terms := issue.TermsOf(standing.Newest); !issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site) &&
+		!terms.Withdrawn && (terms.NotAfter == 0 || !standing.Next.IsZero()) {
+		below, err := svc.cfg.Documents.DocumentInfo(standing.Key)
 		if err != nil {
-			return list, err
+			return standing, err
 		}
-		list.Versions = below.Versions
+		standing.Versions = below.Versions
 	}
-	return list, nil
+	return standing, nil
 }
 
 func (svc *Service) issuedLists() ([]issuedList, error) {

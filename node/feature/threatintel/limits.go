@@ -86,7 +86,7 @@ func coverageShare(p netip.Prefix) float64 {
 // w.err.
 func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix]bool {
 	listed := map[netip.Prefix]bool{}
-	if w.complete {
+	if w.replacesAll {
 		return listed
 	}
 	for p, t := range w.old.tables {
@@ -135,7 +135,7 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 		return docstore.Invalidf("%v", err)
 	}
 	for i, s := range w.sources {
-		sampled, held := w.sample(i, g)
+		sampled, held := w.sampleSource(i, g)
 		if w.err != nil {
 			return w.err
 		}
@@ -148,9 +148,9 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 	return nil
 }
 
-// sample takes an evenly spaced sample of a source's indicators. It returns the sample's size, and how many of them are
+// sampleSource takes an evenly spaced sample of a source's indicators. It returns the sample's size, and how many of them are
 // on g's warning lists.
-func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
+func (w *writer) sampleSource(source int, g *guard.Guard) (sampled, onWarningList int) {
 	s, rows := w.sources[source], 0
 	if s.Kind == claim.ManualSource { // warning lists do not apply to manual entries
 		return 0, 0
@@ -168,11 +168,11 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 			c.Value = w.value(at)
 			sampled++
 			if g.IsListed(c.Observable()) {
-				held++
+				onWarningList++
 			}
 		}
 	}
-	return sampled, held
+	return sampled, onWarningList
 }
 
 // alertIfSuppressed raises an alert when warning lists hold back most of an update. It detects the cases that
@@ -198,8 +198,8 @@ func (w *writer) alertIfSuppressed(source string) {
 // so the guard only prevents lookups at cloud services. If it also held back indicators, a county could exempt any host
 // for the whole tree.
 func (svc *Service) ownedBelowGuard() *guard.Guard {
-	if svc.cfg.Below == nil {
+	if svc.cfg.HostsBelow == nil {
 		return guardOf(nil)
 	}
-	return guardOf(svc.cfg.Below())
+	return guardOf(svc.cfg.HostsBelow())
 }

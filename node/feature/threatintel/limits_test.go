@@ -93,7 +93,7 @@ func TestAWarningListSilencesNoFeed(t *testing.T) {
 
 func TestASiteBelowExemptsNoHost(t *testing.T) {
 	s := newSite(t)
-	s.cfg.Below = func() []string { return []string{"https://bad.example/", "203.0.113.7"} }
+	s.cfg.HostsBelow = func() []string { return []string{"https://bad.example/", "203.0.113.7"} }
 	s.take("cert", "bad.example\n203.0.113.7", false)
 	s.is("bad.example", claim.Active)
 	s.is("203.0.113.7", claim.Active)

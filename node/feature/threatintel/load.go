@@ -74,9 +74,9 @@ func (svc *Service) refresh() error {
 	svc.view.Store(v)
 	close(old.replaced)
 	if v.rows > 0 && old.rows == 0 {
-		svc.cfg.Use(detector{svc})
+		svc.cfg.SetDetector(detector{svc})
 	} else if v.rows == 0 && old.rows > 0 {
-		svc.cfg.Use(nil)
+		svc.cfg.SetDetector(nil)
 	}
 	return nil
 }
@@ -128,21 +128,21 @@ func (svc *Service) loadCatalogue(old, v *view, standing issue.Standing) issue.R
 // loadSource loads a source into memory. If that fails, the source keeps its previous content.
 func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueSource) *source {
 	s := &source{catalogueSource: next, site: site, wanted: next.Parts}
-	_, before := old.source(site, next.Name)
-	err := svc.loadTables(s, before, svc.cfg.BytesMax-v.bytes)
+	_, previous := old.source(site, next.Name)
+	err := svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes)
 	if err == nil {
 		return s
 	}
-	if errors.Is(err, docstore.ErrFull) && before.loadError != err.Error() { // count it once, not for every view
+	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() { // count it once, not for every view
 		svc.overLimit.Add(1)
 	}
 	s.loadError, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, svc.parts.isMissing)
 	if s.waiting {
 		s.loadError = "its parts have not all come yet"
 	}
-	s.Parts = before.Parts
-	s.InlineClaims = before.InlineClaims
-	if s.Kind != before.Kind || svc.loadTables(s, before, svc.cfg.BytesMax-v.bytes) != nil {
+	s.Parts = previous.Parts
+	s.InlineClaims = previous.InlineClaims
+	if s.Kind != previous.Kind || svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes) != nil {
 		s.Parts = nil
 		s.InlineClaims = nil
 		s.tables = nil
@@ -151,18 +151,18 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 }
 
 // loadTables loads the parts of s, reusing those that before already has in memory.
-func (svc *Service) loadTables(s, before *source, freeBytes int) error {
+func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
 	s.tables = nil
 	s.list = nil
-	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, before.Parts) {
+	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, previous.Parts) {
 		return errors.New("a part is missing")
 	}
 	if s.Kind == KindWarnings {
-		return svc.loadWarningList(s, before)
+		return svc.loadWarningList(s, previous)
 	}
 	loaded := map[blob.Ref]*index.Table{}
-	for i, t := range before.tables {
-		loaded[before.Parts[i].Ref] = t
+	for i, t := range previous.tables {
+		loaded[previous.Parts[i].Ref] = t
 	}
 	get := svc.parts.get
 	if s.Kind == claim.ManualSource {
@@ -190,12 +190,12 @@ func (svc *Service) loadTables(s, before *source, freeBytes int) error {
 	return nil
 }
 
-func (svc *Service) loadWarningList(s, before *source) error {
+func (svc *Service) loadWarningList(s, previous *source) error {
 	if len(s.Parts) == 0 {
 		return nil
 	}
-	if sameParts(s.Parts, before.Parts) {
-		s.list = before.list
+	if sameParts(s.Parts, previous.Parts) {
+		s.list = previous.list
 		return nil
 	}
 	body, err := svc.parts.get(s.Parts[0].Ref)

@@ -170,7 +170,7 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 }
 
 // ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
-func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.Own()) }
+func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.OwnHosts()) }
 
 func guardOf(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}

@@ -24,8 +24,8 @@ const (
 // its slot is needed, so that TAXII clients learn of the withdrawal.
 type manualEntry struct {
 	docstore.Head
-	Statement datedClaim `json:"said"`
-	Shared    time.Time  `json:"shared,omitzero"` // when it was marked for sharing with the sites above
+	OwnClaim datedClaim `json:"said"`
+	Shared   time.Time  `json:"shared,omitzero"` // when it was marked for sharing with the sites above
 }
 
 // These are the actions of a Decision.
@@ -73,23 +73,23 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			return err
 		}
 		entry := *cmp.Or(entries[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
-		entry.Statement.Claim, err = svc.applyDecision(d, entry.Statement.Claim)
+		entry.OwnClaim.Claim, err = svc.applyDecision(d, entry.OwnClaim.Claim)
 		if err != nil {
 			return err
 		}
 		if err := entry.updateSharing(d); err != nil {
 			return err
 		}
-		entry.Statement.Added = d.Seen
+		entry.OwnClaim.Added = d.Seen
 		// Make Added later than that of every other entry, because it serves as a read cursor. Also find an expired
 		// entry to evict if the collection is full.
 		var oldestExpired *manualEntry
 		for _, other := range entries {
-			if !other.Statement.Added.Before(entry.Statement.Added) {
-				entry.Statement.Added = other.Statement.Added.Add(time.Microsecond)
+			if !other.OwnClaim.Added.Before(entry.OwnClaim.Added) {
+				entry.OwnClaim.Added = other.OwnClaim.Added.Add(time.Microsecond)
 			}
-			if other.Statement.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
-				(oldestExpired == nil || other.Statement.Added.Before(oldestExpired.Statement.Added)) {
+			if other.OwnClaim.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
+				(oldestExpired == nil || other.OwnClaim.Added.Before(oldestExpired.OwnClaim.Added)) {
 				oldestExpired = other
 			}
 		}
@@ -99,7 +99,7 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
 		// the audit log is unencrypted, and is replicated upward
-		if entry.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" {
+		if entry.OwnClaim.EffectiveTLP() == claim.Red || d.Kind == "email" {
 			object = "indicator #" + entry.ID[:8]
 		}
 		action := map[string]string{

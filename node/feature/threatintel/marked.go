@@ -46,7 +46,7 @@ func Shareable(c *claim.Claim) error {
 // updateSharing updates the sharing mark of a manual entry after a decision. An edit keeps the mark, as long as the
 // entry is still shareable.
 func (e *manualEntry) updateSharing(d Decision) error {
-	switch err := Shareable(&e.Statement.Claim); {
+	switch err := Shareable(&e.OwnClaim.Claim); {
 	case err != nil && d.Share:
 		return docstore.Invalidf("%v", err)
 	case err != nil:
@@ -81,7 +81,7 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 			return err
 		}
 		old := entries[hashKey(key)]
-		if old == nil || old.Statement.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
+		if old == nil || old.OwnClaim.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
 		entry, action := *old, "no longer shared"
@@ -119,7 +119,7 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 
 // Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1. unread
 // lists the marked sources that this node cannot currently read.
-func (svc *Service) Marked() (list []Marked, unread []string, err error) {
+func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	err = svc.refresh()
 	entries, entriesErr := svc.manualEntries.All()
 	sources, sourcesErr := svc.sources.All()
@@ -143,7 +143,7 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 		return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID))
 	})
 	for _, n := range marked {
-		add(Marked{n.Statement.Claim, claim.ManualSource, n.Shared})
+		add(Marked{n.OwnClaim.Claim, claim.ManualSource, n.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		c := sources[name]
@@ -160,10 +160,10 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 			d.Confidence = d.Confidence * s.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
 		}) != nil {
-			unread = append(unread, name)
+			unreadable = append(unreadable, name)
 		}
 	}
-	return list, unread, nil
+	return list, unreadable, nil
 }
 
 // IsPrivate reports whether a value must stay at this site, because it is TLP:RED here or is listed by a private

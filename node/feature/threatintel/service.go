@@ -25,7 +25,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Config configures a Service. Of its functions, only Use is called before Run.
+// Config configures a Service. Of its functions, only SetDetector is called before Run.
 type Config struct {
 	Site         identity.Site
 	Node         string
@@ -44,10 +44,10 @@ type Config struct {
 	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
 	Report        func(context.Context, ...issue.Report) error
 	Fetch         func(context.Context, blob.Ref) ([]byte, error)
-	Use           func(engine.Detector) // installs the detector; nil removes it
+	SetDetector   func(engine.Detector) // installs the detector; nil removes it
 	Raise         func(*alert.Alert)
-	Own           func() []string // addresses and names that the site is known to have
-	Below         func() []string // addresses and names that the sites below claim as theirs; may be nil
+	OwnHosts      func() []string // addresses and names that the site is known to have
+	HostsBelow    func() []string // addresses and names that the sites below claim as theirs; may be nil
 	Directory     func() (*directory.View, error)
 	Notify        func(context.Context, ...notify.Message) error
 }
@@ -122,7 +122,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		sources := svc.sources.Watch()
 		manualEntries := svc.manualEntries.Watch()
 		documents := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		moved := svc.cfg.Tree.Changed()
+		treeChanged := svc.cfg.Tree.Changed()
 		adopted := svc.watchAdopted()
 		var later <-chan time.Time
 		if err := svc.refresh(); err != nil {
@@ -138,7 +138,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		case <-manualEntries:
 		case <-adopted:
 		case <-documents:
-		case <-moved:
+		case <-treeChanged:
 		case <-later:
 		}
 	}

@@ -45,8 +45,8 @@ func newSite(t testing.TB) *site {
 		Documents:    issue.Store{Ledger: documents.Handle, Sealer: cards.Sealer},
 		IsLeader:     func() bool { return true },
 		Raise:        s.raise,
-		Use:          func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) },
-		Own:          func() []string { return []string{"192.0.2.80"} },
+		SetDetector:  func(d engine.Detector) { s.engine.Swap(&engine.Ruleset{Detectors: []engine.Detector{d}}) },
+		OwnHosts:     func() []string { return []string{"192.0.2.80"} },
 	}))
 	return s
 }

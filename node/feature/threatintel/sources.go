@@ -52,7 +52,7 @@ func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 type sourceDoc struct {
 	docstore.Head
 	Source
-	Since       time.Time `json:"since"` // when the source was created
+	CreatedAt   time.Time `json:"since"` // when the source was created
 	LastUpdate  time.Time `json:"heard,omitzero"`
 	LastAttempt time.Time `json:"tried,omitzero"`
 	LastAlert   time.Time `json:"alarmed,omitzero"`
@@ -63,7 +63,7 @@ type sourceDoc struct {
 	Events        mispEvents `json:"events,omitzero"`
 	Parts         []part     `json:"parts,omitempty"`
 	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
-	Last          *Update    `json:"last,omitempty"`
+	LastResult    *Update    `json:"last,omitempty"`
 	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
@@ -79,9 +79,9 @@ func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	}
 	all, err := svc.sources.All()
 	return *cmp.Or(all[name], &sourceDoc{
-		Head:   docstore.Head{ID: name},
-		Source: Source{Name: name, Trust: defaultTrust},
-		Since:  time.Now(),
+		Head:      docstore.Head{ID: name},
+		Source:    Source{Name: name, Trust: defaultTrust},
+		CreatedAt: time.Now(),
 	}), err
 }
 
@@ -155,7 +155,7 @@ func (svc *Service) Undo(ctx context.Context, name string) error {
 		return err
 	}
 	doc := *old
-	doc.Parts, doc.PreviousParts, doc.Last = doc.PreviousParts, doc.Parts, nil
+	doc.Parts, doc.PreviousParts, doc.LastResult = doc.PreviousParts, doc.Parts, nil
 	return svc.commit(ctx, "intelligence source "+name, "last update taken back", svc.sources.Put(&doc))
 }
 
@@ -169,10 +169,10 @@ type SourceState struct {
 	Bytes      int64     `json:"bytes"`
 	LastUpdate time.Time `json:"heard,omitzero" doc:"its last update"`
 	// Silent is set if a feed has delivered nothing for 24 hours, or a file source for a month.
-	Silent bool    `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
-	Error  string  `json:"error,omitempty"`
-	Last   *Update `json:"last,omitempty"`
-	Shared bool    `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
+	Silent     bool    `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
+	Error      string  `json:"error,omitempty"`
+	LastResult *Update `json:"last,omitempty"`
+	Shared     bool    `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
 }
 
 // Sources lists the sources of this site, followed by those of the sites above.
@@ -183,7 +183,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 		doc := &sourceDoc{
 			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own},
 			LastUpdate: s.LastUpdate,
-			Since:      time.Now(),
+			CreatedAt:  time.Now(),
 		}
 		if s.site == svc.cfg.Site {
 			doc = cmp.Or(docs[s.Name], doc)
@@ -197,7 +197,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			LastUpdate: cmp.Or(doc.LastUpdate, s.newest()),
 			Silent:     doc.isSilent(svc.cfg.Docs.Clock),
 			Error:      cmp.Or(s.loadError, doc.Error),
-			Last:       doc.Last,
+			LastResult: doc.LastResult,
 			Shared:     doc.Shared && !doc.Private,
 		}
 		state.Endpoint = doc.Redacted()

@@ -69,13 +69,13 @@ type Update struct {
 
 // delivery is the content of one import or pull.
 type delivery struct {
-	format   string
-	claims   []claim.Claim
-	list     []byte // the content of a warning list, instead of claims
-	complete bool   // the source's full content, which replaces its earlier claims
-	late     bool   // contains events older than some that were read before
-	dryRun   bool
-	losses   document.Losses
+	format      string
+	claims      []claim.Claim
+	list        []byte // the content of a warning list, instead of claims
+	replacesAll bool   // the source's full content, which replaces its earlier claims
+	outOfOrder  bool   // contains events older than some that were read before
+	dryRun      bool
+	losses      document.Losses
 
 	reading    feed.Reading
 	incomplete bool          // not read completely, so missing claims may still be valid
@@ -91,7 +91,7 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	if err != nil {
 		return Update{}, err
 	}
-	d := &delivery{format: in.As, complete: in.Replace, dryRun: in.DryRun}
+	d := &delivery{format: in.As, replacesAll: in.Replace, dryRun: in.DryRun}
 	kind := KindFile
 	switch in.As {
 	case KindWarnings:
@@ -175,7 +175,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		err = w.writeList(doc.Name)
 	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
-	case d.complete:
+	case d.replacesAll:
 		// This node lacks some of the old parts, but a complete delivery can start from an empty source.
 		w.sourceIndex = -1
 		w.old = &source{}
@@ -197,7 +197,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	brief.Faults = nil
 	brief.Table = nil
 	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
-	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.Last = w.now, w.now, "", &brief
+	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.LastResult = w.now, w.now, "", &brief
 	return u, svc.commit(ctx, "intelligence source "+doc.Name,
 		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }
@@ -242,7 +242,7 @@ func (w *writer) writeClaims() error {
 	if w.err != nil {
 		return w.err
 	}
-	if w.complete && len(latest) == 0 {
+	if w.replacesAll && len(latest) == 0 {
 		return docstore.Invalidf("it has no indicator that could be used, and would empty the source")
 	}
 	difference := w.withdrawRed(latest)
@@ -251,7 +251,7 @@ func (w *writer) writeClaims() error {
 			difference = append(difference, *c)
 		}
 	}
-	if w.complete {
+	if w.replacesAll {
 		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(d datedClaim) bool {
 			switch {
 			// The claim is already revoked, or the delivery still has it.
@@ -359,7 +359,7 @@ func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 // sets Seen on a claim that needs it.
 func (w *writer) recordChange(c *claim.Claim) bool {
 	before := w.previousClaim(c)
-	if c.Seen.IsZero() && !w.complete {
+	if c.Seen.IsZero() && !w.replacesAll {
 		c.Seen = before.Seen
 		if w.now.Sub(c.Seen) > claim.Day {
 			c.Seen = w.now
@@ -369,7 +369,7 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 	case before.Revoked && w.effectiveConfidence(*c) == 0:
 		w.losses.Add("indicator", "expired or revoked", c.Value)
 		return false
-	case w.late && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
+	case w.outOfOrder && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
 		w.update.Unchanged++
 		return false
 	case before.Revoked:
@@ -388,7 +388,7 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 // compact rewrites a source when most of its claims are superseded or expired. Otherwise it merges the source's last
 // parts if there are too many small ones.
 func (w *writer) compact() error {
-	dead := 0
+	obsolete := 0
 	rows := 0
 	keptParts := 0
 	for p, t := range w.old.tables {
@@ -402,11 +402,11 @@ func (w *writer) compact() error {
 				Part:   p,
 				Row:    row,
 			}); w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
-				dead++
+				obsolete++
 			}
 		}
 	}
-	rewriteAll := dead > 1000 && dead > rows/2
+	rewriteAll := obsolete > 1000 && obsolete > rows/2
 	if rewriteAll {
 		keptParts = 0
 	} else if len(w.written)-keptParts < maxSmallParts {

@@ -97,14 +97,14 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
-func (v *view) voices(to []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
+func (v *view) voices(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
 	for _, at := range places {
 		s := v.sources[at.Source]
 		if c := s.claim(at); !c.Revoked {
-			to = append(to, claim.WeightedClaim{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
+			dst = append(dst, claim.WeightedClaim{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
 		}
 	}
-	return to
+	return dst
 }
 
 func (v *view) places(c *claim.Claim) []index.Place {

@@ -84,7 +84,7 @@ type snapshot struct {
 }
 
 func (s *Service) takeSnapshot() (snap *snapshot, err error) {
-	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
+	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
 	snap.decisions, snap.decisionsChange, err = s.decisions.Read()
 	if err != nil { // read before the reports, or a fresh adoption would seem to have none
 		return nil, err

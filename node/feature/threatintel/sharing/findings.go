@@ -155,7 +155,7 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	}
 	return l.advanceBookmark(ctx, "findings", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
 		var editErr error
-		guard := l.cfg.Intel.Guards()
+		guard := l.cfg.Intel.GuardFunc()
 		limit := uint64(0)
 		if from == 0 { // a site that has just been upgraded does not read its whole history
 			limit = rereadMax
@@ -198,7 +198,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			return next, err
 		}
 		sharedByGroup := map[triage.ID]*outgoing{}
-		guard := l.cfg.Intel.Guards()
+		guard := l.cfg.Intel.GuardFunc()
 		for _, o := range e.stored {
 			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
@@ -258,7 +258,7 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 		return "", docstore.Invalidf(
 			"these alerts are hits on a known indicator, and the sites above see them as sightings")
 	}
-	o, err := s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, s.cfg.Intel.Guards())
+	o, err := s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, s.cfg.Intel.GuardFunc())
 	if err != nil {
 		return "", err
 	}

@@ -146,7 +146,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 	for _, m := range marked {
 		wanted[m.Key()] = true
 	}
-	guard := e.s.cfg.Intel.Guards()
+	guard := e.s.cfg.Intel.GuardFunc()
 	for id, o := range e.stored {
 		c := o.Item.Indicator
 		basis := o.Item.Evidence.Basis

@@ -29,8 +29,8 @@ type Intel interface {
 	Marked() (list []threatintel.Marked, unread []string, err error)
 	Mark(ctx context.Context, key string, shared bool) error
 	IsPrivate(key string) bool
-	// Guards returns a function that gives the reason why an indicator must not be used, or "".
-	Guards() func(*claim.Claim) string
+	// GuardFunc returns a function that gives the reason why an indicator must not be used, or "".
+	GuardFunc() func(*claim.Claim) string
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}
 	Republish(context.Context) error

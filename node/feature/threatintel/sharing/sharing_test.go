@@ -70,7 +70,9 @@ type province struct {
 	alerts  int
 }
 
-func (*province) Guards() func(*claim.Claim) string       { return func(*claim.Claim) string { return "" } }
+func (*province) GuardFunc() func(*claim.Claim) string {
+	return func(*claim.Claim) string { return "" }
+}
 func (*province) Sightings(string) []threatintel.Sighting { return nil }
 func (*province) Changed() <-chan struct{}                { return nil }
 

@@ -94,13 +94,13 @@ func (m *Module) open(h *module.Host) (err error) {
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
 		Issue:         m.policy.IssueDraft,
-		Use:           func(d engine.Detector) { rules.Use("library", d) },
+		SetDetector:   func(d engine.Detector) { rules.Use("library", d) },
 		Raise:         m.Alerts.Raise,
-		Own:           m.ownValues,
+		OwnHosts:      m.ownValues,
 		Directory:     m.dispatch.Service.Directory.View,
 		Notify:        m.dispatch.Service.Notifier.Send,
 	}
-	cfg.Below = func() []string { return m.registeredValues(true) }
+	cfg.HostsBelow = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
 	}
