@@ -32,6 +32,7 @@ type Adoptions interface {
 
 // Evidence describes how a site obtained an indicator.
 type Evidence struct {
+	// Basis is how the site came by the indicator. "hand" means that a user entered it.
 	Basis   string    `json:"basis" enum:"hand,import,alert,honeypot,file"`
 	Source  string    `json:"source,omitempty" doc:"import: the name of the source"`
 	Alert   string    `json:"alert,omitempty" doc:"the group of alerts, which has the same ID at every tier"`
@@ -110,6 +111,7 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(e.Voices), unconfirmed)
+	// Weigh combines the claims into one confidence and a standing, which holds the value's resulting state.
 	confidence, standing := claim.Weigh(others, now)
 	if standing.State != claim.Active {
 		e.AlertOnly = e.State == claim.Active

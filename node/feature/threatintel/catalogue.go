@@ -31,8 +31,9 @@ type catalogueSource struct {
 	Kind       string    `json:"kind"`
 	Trust      int       `json:"trust"`
 	LastUpdate time.Time `json:"heard,omitzero"`
-	Parts      []part    `json:"parts,omitempty"`
-	Own        []string  `json:"own,omitempty"`
+	// Parts lists the files that hold the source's claims.
+	Parts []part   `json:"parts,omitempty"`
+	Own   []string `json:"own,omitempty"`
 	// claims stored in the catalogue itself, such as manual entries; oldest first
 	InlineClaims []datedClaim `json:"notes,omitempty"`
 
@@ -40,6 +41,7 @@ type catalogueSource struct {
 	// block, do not read this field.
 	AlertOnly []datedClaim `json:"alert_only,omitempty"`
 
+	// A private source is left out of the catalogue.
 	private bool
 }
 
@@ -86,6 +88,8 @@ func (svc *Service) policyText(d *wire.StoredDocument) (string, error) {
 
 // policyStates returns the state at this site of every policy of the given kind.
 func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
+	// A Place is the site and time for which policies are evaluated. Runs gives the version in force, which is not
+	// tracked here.
 	here := issue.Place{
 		Site: svc.cfg.Site,
 		Tree: svc.cfg.Tree,
@@ -155,6 +159,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		if s.Name == SourceUnconfirmed {
 			s.InlineClaims, s.AlertOnly = nil, s.InlineClaims
 		}
+		// Claims marked TLP:RED never leave the site.
 		s.InlineClaims = slices.DeleteFunc(s.InlineClaims, func(d datedClaim) bool {
 			return d.EffectiveTLP() == claim.Red
 		})
@@ -163,6 +168,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		}
 	}
 	text, err := json.MarshalIndent(shared, "", " ")
+	// Stop on an error or, unless forced, if the catalogue is unchanged.
 	if err = errors.Join(err, sourcesErr, entriesErr,
 		adoptedErr); err != nil || string(text) == previousText && !force {
 		return err

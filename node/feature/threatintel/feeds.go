@@ -128,10 +128,11 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		fmt.Errorf("%w: %s", ErrFeed, doc.Error))
 }
 
-// pull fetches the feed into d, and advances the cursor in c.
+// pull fetches the feed into d, and advances the cursor in doc.
 func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
+	// Open a session with the byte limit for untrusted files.
 	client := doc.Open(document.UntrustedLimits().Bytes)
 	defer client.Close()
 	if doc.Kind == KindWarnings {
@@ -144,6 +145,7 @@ func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 			reading, err := feed.Read(bytes.NewReader(body), all)
 			d.losses.Merge(reading.Losses)
 			summary.Format = reading.Format
+			// A feed that can resume stops after enough objects, or once half of its byte or time budget is spent.
 			doc.More = doc.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
 			return doc.More, err
 		}

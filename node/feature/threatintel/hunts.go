@@ -58,6 +58,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
+		// A full scan counts against the interval even if it fails, unless the event store was down.
 		if err = svc.hunt(ctx, v,
 			targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
@@ -69,7 +70,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 	}
 }
 
-// huntTargets holds the claims for one search. through is the progress to store once the search succeeds.
+// huntTargets holds the claims for one search. progress is stored once the search succeeds.
 type huntTargets struct {
 	claims   []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
 	knownAt  time.Time     // later events were matched against the claims on arrival
@@ -105,8 +106,10 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
 		func(g *hunt.Group) {
 			matched = matched[:0]
+			// Look up the group's value, which appends its entries to matched.
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
+				// Count only entries in force, and add no further values beyond sightingsMax.
 				if sighting := found[e.Key]; e.InForce() && (sighting.Stored > 0 || len(found) < sightingsMax) {
 					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
 					entries[e.Key] = e
@@ -149,6 +152,8 @@ func (svc *Service) huntedSites(
 	places := v.places(c)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
 		for _, at := range places {
+			// The node has searched for the value if its progress in the source has reached the time when the claim was
+			// added.
 			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(c.Kind) &&
 				!it.Value[s.id()].Before(s.added(at)) {
 				sites = append(sites, it.Origin.String())

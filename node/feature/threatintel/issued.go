@@ -60,7 +60,8 @@ func isEntry(line string) bool {
 // includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
 // force here.
 func (svc *Service) includeVersionsForBelow(standing issue.Standing) (issue.Standing, error) {
-	// Leave out a policy that is withdrawn or has expired.
+	// Leave out a policy that is withdrawn or has expired. NotAfter is its expiry, and Next is the next time at which
+	// its state changes, or zero if none is left.
 	if terms := issue.TermsOf(standing.Newest); !issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site) &&
 		!terms.Withdrawn && (terms.NotAfter == 0 || !standing.Next.IsZero()) {
 		below, err := svc.cfg.Documents.DocumentInfo(standing.Key)
@@ -115,6 +116,7 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 		p.Total += list.total
 		number := 0
 		for line := range strings.Lines(list.text) {
+			// Without a search text every entry matches, so there is no need to count beyond the page.
 			if sought == "" && len(p.Rows) == limit {
 				break
 			}

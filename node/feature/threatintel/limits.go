@@ -58,6 +58,8 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 		for _, c := range delivered {
 			p, isAdded := added[c]
 			v4 := p.Addr().Is4()
+			// Keep a network that is not new, one whose address family is within the limit and, in the first pass, a
+			// narrow one.
 			if !isAdded || !over[v4] || wideOnly && (v4 && p.Bits() > wideBits4 || p.Bits() > wideBits6) {
 				continue
 			}
@@ -86,6 +88,7 @@ func coverageShare(p netip.Prefix) float64 {
 // w.err.
 func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix]bool {
 	listed := map[netip.Prefix]bool{}
+	// A complete delivery replaces everything that the source listed before.
 	if w.replacesAll {
 		return listed
 	}
@@ -148,8 +151,8 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 	return nil
 }
 
-// sampleSource takes an evenly spaced sample of a source's indicators. It returns the sample's size, and how many of them are
-// on g's warning lists.
+// sampleSource takes an evenly spaced sample of a source's indicators. It returns the sample's size, and how many of
+// them are on g's warning lists.
 func (w *writer) sampleSource(source int, g *guard.Guard) (sampled, onWarningList int) {
 	s, rows := w.sources[source], 0
 	if s.Kind == claim.ManualSource { // warning lists do not apply to manual entries

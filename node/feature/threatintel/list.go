@@ -204,6 +204,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 			p.add(&f, r)
 		}
 	}
+	// These views, and a search text that matched as a value, need no scan.
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return p, nil
 	}
@@ -243,6 +244,7 @@ func (p *Page) add(f *Filter, r Row) {
 
 // matchesMetadata applies the parts of the filter that do not need the entry's value.
 func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bool {
+	// Weigh combines the sources' claims into the value's standing: its state, its expiry and whether it is disputed.
 	_, s := claim.Weigh(voices, now)
 	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
 		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&

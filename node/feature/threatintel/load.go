@@ -22,7 +22,8 @@ import (
 // keeps their number within index.ClaimsMax.
 const bytesMax = 800 << 20
 
-// refresh builds a new view if sources, manual entries, catalogues or parts have changed.
+// refresh builds a new view (the in-memory snapshot of the store) if sources, manual entries, catalogues or parts have
+// changed. A catalogue is the policy that lists a site's sources, and a part is one file of a source's claims.
 func (svc *Service) refresh() error {
 	svc.loadMu.Lock()
 	defer svc.loadMu.Unlock()
@@ -66,6 +67,7 @@ func (svc *Service) refresh() error {
 	if !v.index.BuiltFrom(tables) {
 		v.index = index.New(svc.seed, tables)
 	}
+	// With keeps the partial matches of the patterns that remain, and counts those beyond the limit.
 	v.patterns, v.unevaluated = old.patterns.WithTexts(v.patternsInForce())
 	if v.unevaluated > old.unevaluated {
 		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.unevaluated,
@@ -73,6 +75,7 @@ func (svc *Service) refresh() error {
 	}
 	svc.view.Store(v)
 	close(old.replaced)
+	// The detector is installed only while the store has claims.
 	if v.rows > 0 && old.rows == 0 {
 		svc.cfg.SetDetector(detector{svc})
 	} else if v.rows == 0 && old.rows > 0 {
@@ -140,6 +143,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if s.waiting {
 		s.loadError = "its parts have not all come yet"
 	}
+	// Fall back to the previous content or, if that cannot be loaded either, to an empty source.
 	s.Parts = previous.Parts
 	s.InlineClaims = previous.InlineClaims
 	if s.Kind != previous.Kind || svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes) != nil {
@@ -150,7 +154,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	return s
 }
 
-// loadTables loads the parts of s, reusing those that before already has in memory.
+// loadTables loads the parts of s, reusing those that previous already has in memory.
 func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
 	s.tables = nil
 	s.list = nil
@@ -165,6 +169,7 @@ func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
 		loaded[previous.Parts[i].Ref] = t
 	}
 	get := svc.parts.get
+	// Manual entries have no file, so pack them into one part in memory.
 	if s.Kind == claim.ManualSource {
 		body, _ := packClaims(s.InlineClaims)
 		s.Parts = []part{{Ref: refOf(body)}}

@@ -143,6 +143,7 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if host := observable.Host(); host != "" {
 		observable, _ = threat.ParseObservable("", host)
 	}
+	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup.
 	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable),
 		v.manualGuard.Check(observable),
 		new(guard.Guard).Check(observable))

@@ -120,6 +120,7 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	v := svc.view.Load()
 	exists := before.Value != "" && !before.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
+	// All manual entries, including the new one, must fit into one part (one file of claims).
 	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, before.TLP)
 	switch reason := v.manualGuard.Check(d.Observable()); {
@@ -146,12 +147,14 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 		return before, nil
 	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
 		return none, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, d.Key())
+	// The site has no entry of its own yet. The new one carries only the tags, so it adds no confidence.
 	case d.Act == Tag:
 		d.Confidence = 0
 	case d.Act == Dismiss && strings.TrimSpace(d.Description) == "":
 		return none, docstore.Invalidf("say why it is harmless")
 	case d.Act == Dismiss:
 		d.Confidence = 100
+	// Only Add reaches this point. The guard protects the value, so it cannot become an indicator.
 	case reason != "":
 		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
 	default:

@@ -81,6 +81,7 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 			return err
 		}
 		old := entries[hashKey(key)]
+		// There is nothing to change if the entry is missing or expired, or if an entry to be unmarked has no mark.
 		if old == nil || old.OwnClaim.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
@@ -117,8 +118,8 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 	})
 }
 
-// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1. unread
-// lists the marked sources that this node cannot currently read.
+// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1.
+// unreadable lists the marked sources that this node cannot currently read.
 func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	err = svc.refresh()
 	entries, entriesErr := svc.manualEntries.All()
@@ -151,7 +152,7 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 			continue
 		}
 		i, s := v.source(svc.cfg.Site, name)
-		// A source is unread if this node has not loaded its current parts, or if reading them fails.
+		// A source is unreadable if this node has not loaded its current parts, or if reading them fails.
 		if !sameParts(s.Parts, c.Parts) || svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
 			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true
@@ -173,6 +174,7 @@ func (svc *Service) IsPrivate(key string) bool {
 	return svc.isPrivateEntry(v, v.byKey(key, svc.cfg.Docs.Clock.Now()))
 }
 
+// isPrivateEntry reports whether e is private itself, or has a claim (a Voice) from a private source of this site.
 func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
 	return e != nil && (e.isPrivate() || slices.ContainsFunc(e.Voices, func(voice claim.WeightedClaim) bool {
 		_, s := v.source(svc.cfg.Site, voice.Source)

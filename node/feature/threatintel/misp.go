@@ -123,6 +123,7 @@ func (d *delivery) pollMISP(
 		if !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
+		// late records that an event was read after newer ones, so that its claims do not overwrite theirs.
 		d.outOfOrder = d.outOfOrder || e.read && e.sortKey <= cursor
 		if e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
 			doc.Cursor = max(doc.Cursor, e.sortKey)

@@ -30,7 +30,7 @@ type Config struct {
 	Site         identity.Site
 	Node         string
 	Tree         *topology.Lineage
-	Dir          string // directory of the parts; created for the first one
+	Dir          string // directory of the parts (the files that hold claims); created for the first one
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Documents    issue.Store

@@ -64,6 +64,8 @@ func (s nodeSighting) current() Sighting {
 	return s.Sighting
 }
 
+// sightingKey identifies a stored sighting. name is its key in the collection: the hash of the indicator's key, a slash
+// and the node.
 type sightingKey struct {
 	origin  identity.Site
 	name    string
@@ -84,7 +86,8 @@ type sightings struct {
 
 	mu    sync.Mutex
 	byKey map[string]map[sightingKey]nodeSighting
-	keys  map[sightingKey]string
+	// keys maps each stored sighting to its indicator's key, by which byKey is indexed.
+	keys map[sightingKey]string
 }
 
 func openSightings(cfg Config) (s *sightings, err error) {
@@ -189,6 +192,7 @@ func (s *sightings) flush() {
 			continue
 		}
 		err := s.collections[private].PutAll(batch)
+		// Evict enough of the oldest sightings for this batch, plus a twentieth of the limit, and try again.
 		if errors.Is(err, lwwstore.ErrFull) {
 			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...),
 				s.collections[private].PutAll(batch))

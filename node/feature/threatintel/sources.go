@@ -49,6 +49,8 @@ func (s *Source) isCloud() bool { return reputation.DefaultURL(s.Kind) != "" }
 
 func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 
+// sourceDoc is the stored form of a source: its configuration, its pull state and its parts (the files that hold its
+// claims).
 type sourceDoc struct {
 	docstore.Head
 	Source

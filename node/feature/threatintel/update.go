@@ -141,7 +141,7 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 	if err == nil {
 		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...),
 			claim.Withheld(all)
-			// an unreadable event of a MISP feed
+			// The reading is incomplete if a part of the input was skipped, or an event of a MISP feed was unreadable.
 		d.incomplete = all.Skipped() > 0 ||
 			slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" })
 	}
@@ -166,6 +166,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		now:      time.Now().UTC().Truncate(time.Microsecond),
 	}
 	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
+	// New claims count as added now, or just after the source's newest claim if that is later.
 	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{
 		w.now, w.old.newest().Add(time.Microsecond),
 	}, time.Time.Compare)
@@ -176,7 +177,8 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
 	case d.replacesAll:
-		// This node lacks some of the old parts, but a complete delivery can start from an empty source.
+		// This node lacks some of the old parts, but a delivery that replaces all claims can start from an empty
+		// source.
 		w.sourceIndex = -1
 		w.old = &source{}
 		err = w.writeClaims()
@@ -235,8 +237,8 @@ func (w *writer) writeList(name string) error {
 	return w.put(w.list)
 }
 
-// writeClaims writes the difference between the delivery and the source's stored claims as new parts. A complete
-// delivery also revokes the claims that it omits.
+// writeClaims writes the difference between the delivery and the source's stored claims as new parts. With replacesAll,
+// it also revokes the claims that the delivery omits.
 func (w *writer) writeClaims() error {
 	latest := w.filterClaims()
 	if w.err != nil {
@@ -359,6 +361,7 @@ func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 // sets Seen on a claim that needs it.
 func (w *writer) recordChange(c *claim.Claim) bool {
 	before := w.previousClaim(c)
+	// An undated claim keeps its stored time for up to a day, so that repeating it does not rewrite it every time.
 	if c.Seen.IsZero() && !w.replacesAll {
 		c.Seen = before.Seen
 		if w.now.Sub(c.Seen) > claim.Day {
@@ -393,6 +396,7 @@ func (w *writer) compact() error {
 	keptParts := 0
 	for p, t := range w.old.tables {
 		rows += t.Len()
+		// A part that is more than a quarter full is not small. Only the parts after the last such part are merged.
 		if t.Len() > index.PartClaims/4 {
 			keptParts = p + 1
 		}

@@ -73,6 +73,7 @@ func (s *source) claim(at index.Place) claim.Claim {
 	return c
 }
 
+// added returns when a claim was added. The rows of a part count as added one microsecond apart.
 func (s *source) added(at index.Place) time.Time {
 	if s.Kind == claim.ManualSource {
 		return s.InlineClaims[at.Row].Added
@@ -97,6 +98,7 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
+// voices appends to dst the claims at places that are not revoked, each with its source and that source's trust.
 func (v *view) voices(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
 	for _, at := range places {
 		s := v.sources[at.Source]
@@ -107,6 +109,7 @@ func (v *view) voices(dst []claim.WeightedClaim, places []index.Place) []claim.W
 	return dst
 }
 
+// places returns the locations (source, part and row) of the stored claims about the value of c.
 func (v *view) places(c *claim.Claim) []index.Place {
 	kind, known := match.KindOf(c.Kind)
 	if !known {
@@ -121,6 +124,8 @@ func (v *view) byKey(key string, now time.Time) *Entry {
 	return v.entry(key, v.places(&parsed), now)
 }
 
+// entry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
+// no unrevoked claim remains.
 func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	voices := v.voices(nil, places)
 	if voices == nil {
