@@ -74,6 +74,7 @@ type Client struct {
 // Open starts a session that reads at most budget bytes.
 func (e Endpoint) Open(budget int64) *Client {
 	o := egress.Options{
+		// The guard allows connections to this node's own machine only if Local is set.
 		Guard:            egress.Remote(e.Local),
 		TLS:              &tls.Config{MinVersion: tls.VersionTLS12},
 		Redirect:         e.redirect,
@@ -96,6 +97,7 @@ func (e Endpoint) redirect(r *http.Request, before []*http.Request) error {
 	if len(before) > 5 || before[0].URL.Scheme == "https" && r.URL.Scheme != "https" {
 		return errors.New("it redirects too often, or away from HTTPS")
 	}
+	// Do not pass credentials to another origin.
 	if origin(r.URL.String()) != origin(e.URL) {
 		r.Header = http.Header{"Accept": r.Header["Accept"]}
 	}
