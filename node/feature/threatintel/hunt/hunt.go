@@ -34,6 +34,7 @@ type Store interface {
 
 // Group is a set of events that have the same value in one indicator field.
 type Group struct {
+	// Place names the event field and the kind of indicator that it holds.
 	Place       intel.Place
 	Event       event.Event // holds the fields that the events share
 	Count       uint32
@@ -116,6 +117,7 @@ func queryGroups(
 		g.Last = last
 		g.Event.Reset("", last)
 		for _, name := range by {
+			// Set the field in the group's event.
 			g.Event.Str(g.Event.Name(name), r.Get(name))
 		}
 		yield(&g)
