@@ -51,12 +51,12 @@ func (te Text) formatTime(t time.Time, layout string) string {
 }
 
 // Update formats the result of an import or a pull.
-func (te Text) Update(source string, u threatintel.Update, trial bool) string {
+func (te Text) Update(source string, u threatintel.Update, dryRun bool) string {
 	summary := te.Sprintf("%d new, %d changed, %d as they were, %d removed; ", u.New, u.Changed, u.Unchanged, u.Removed)
 	if u.Format == threatintel.KindWarnings {
 		summary = ""
 	}
-	if trial {
+	if dryRun {
 		summary += te.T("nothing was stored")
 	} else {
 		summary += te.Sprintf("%d bytes stored", u.Bytes)
