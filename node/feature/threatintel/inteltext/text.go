@@ -79,6 +79,7 @@ func (te Text) Page(p threatintel.Page) string {
 			cmp.Or(r.Name, r.Family),
 		}
 	})
+	// Cut means that the search ran out of time.
 	if p.More || p.Cut {
 		out += te.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
 	}
