@@ -128,13 +128,16 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 			}
 		}
 	}
+	// A negative status was rejected above. Any other nonzero status means an incomplete answer, unless it is the
+	// service's code for "no data".
 	if status != "" && status != "0" && !slices.Contains(a.noData, status) {
 		return fmt.Errorf("%w: %s", errIncomplete, message)
 	}
 	return nil
 }
 
-// valuesAtPath returns the strings and numbers at a path in a decoded JSON value.
+// valuesAtPath returns the strings and numbers at a path in a decoded JSON value. The path is a list of member names
+// separated by dots, in which "*" selects all members or elements. Long strings are truncated.
 func valuesAtPath(tree any, path string) (found []string) {
 	step, rest, _ := strings.Cut(path, ".")
 	var members []any
