@@ -199,25 +199,25 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	list = slices.DeleteFunc(list, func(r *report) bool {
 		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
 	})
-	trusted := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
+	trustedIndex := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
 	var d *decision
 	switch {
 	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
 		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, 2)}
-	case trusted < 0:
+	case trustedIndex < 0:
 		return nil
-	case list[trusted].Item.Lesson != nil:
+	case list[trustedIndex].Item.Lesson != nil:
 		return &decision{
 			Rule:   RuleTrusted,
-			Via:    s.branch(list[trusted].Origin),
-			Origin: list[trusted].Origin,
-			Lesson: list[trusted].Item.Lesson,
+			Via:    s.branch(list[trustedIndex].Origin),
+			Origin: list[trustedIndex].Origin,
+			Lesson: list[trustedIndex].Item.Lesson,
 		}
 	default:
 		d = &decision{
 			Rule:      RuleTrusted,
-			Via:       s.branch(list[trusted].Origin),
-			Indicator: s.mergeReports(list[trusted:trusted+1], 1),
+			Via:       s.branch(list[trustedIndex].Origin),
+			Indicator: s.mergeReports(list[trustedIndex:trustedIndex+1], 1),
 		}
 	}
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
@@ -294,14 +294,14 @@ func (l *leader) applyRules(ctx context.Context) error {
 // ruleChanges returns the changes that bring the decisions in line with the rules. It removes adoptions without support
 // and the oldest excess rejections, and then adds or updates adoptions by rule.
 func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
-	q, store := s.quota(), s.s.decisions
+	quotas, store := s.quota(), s.s.decisions
 	var rejected []*decision
 	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
 		} else if reports := s.activeReports(id); reports == nil ||
 			old.Rule != "" && s.decideByRules(rules, reports) == nil {
-			q.count(old, -1)
+			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
 	}
@@ -324,16 +324,16 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 			d.Head = old.Head
 			d.Added = old.Added
 		}
-		if lessons.has(id) {
+		if lessons.ownsID(id) {
 			k = lessons
 		}
 		switch {
 		case old != nil && sameJSON(d, old):
 		// An update under the same rule and child keeps its quota slot. Any other needs a new one.
-		case old != nil && old.Rule == d.Rule && old.Via == d.Via, q.replace(k, old, d):
+		case old != nil && old.Rule == d.Rule && old.Via == d.Via, quotas.replace(k, old, d):
 			changes = append(changes, store.Put(d))
 		case old != nil: // its original rule no longer applies, and the other rule's quota is full
-			q.count(old, -1)
+			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
 	}

@@ -37,15 +37,15 @@ type index struct {
 func (s *Service) currentIndex() (*index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	reports, a, reportsErr := s.reports.Read()
-	own, b, outboxErr := s.outbox.Read()
+	reports, reportsChange, reportsErr := s.reports.Read()
+	own, outboxChange, outboxErr := s.outbox.Read()
 	if err := errors.Join(reportsErr, outboxErr); err != nil {
 		return nil, err
 	}
-	if s.index != nil && s.index.changes == [2]uint64{a, b} {
+	if s.index != nil && s.index.changes == [2]uint64{reportsChange, outboxChange} {
 		return s.index, nil
 	}
-	idx := &index{changes: [2]uint64{a, b}, byID: map[string][]*report{}}
+	idx := &index{changes: [2]uint64{reportsChange, outboxChange}, byID: map[string][]*report{}}
 	for _, r := range reports {
 		if r.Item.Withdrawn {
 			continue
@@ -58,8 +58,8 @@ func (s *Service) currentIndex() (*index, error) {
 		}
 	}
 	for id, list := range idx.byID {
-		slices.SortFunc(list, func(a, b *report) int {
-			return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin))
+		slices.SortFunc(list, func(reportsChange, outboxChange *report) int {
+			return cmp.Or(reportsChange.Received.Compare(outboxChange.Received), cmp.Compare(reportsChange.Origin, outboxChange.Origin))
 		})
 		if o := own[id]; o != nil {
 			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
@@ -189,7 +189,7 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	}
 	for id := range snap.byID {
 		list := snap.activeReports(id)
-		if list == nil || !indicators.has(id) {
+		if list == nil || !indicators.ownsID(id) {
 			continue
 		}
 		c := snap.candidate(list)

@@ -69,7 +69,7 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 // collect stores the reports in all new records from the sites below.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	for name := "read " + k.class.Word(); ; {
-		position, err := l.bookmark(name)
+		mark, err := l.bookmark(name)
 		if err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
-		from := max(position.Position, l.positions[name], 1)
+		from := max(mark.Position, l.positions[name], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
@@ -88,18 +88,18 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			return err
 		}
 		if len(records) > 0 {
-			in, err := l.newIntake(k, position.Refused)
+			in, err := l.newIntake(k, mark.Refused)
 			if err != nil {
 				return err
 			}
 			for _, r := range records {
 				in.addRecord(r.origin, r.body)
 			}
-			position.Position = next
-			position.Refused = in.refused
+			mark.Position = next
+			mark.Refused = in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
 			if err := l.commit(ctx, "reports from below",
-				"collected", append(in.changes(), l.bookmarks.Put(&position))); err != nil {
+				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
 				return err
 			}
 		}
@@ -114,11 +114,11 @@ type intake struct {
 	now    time.Time
 	branch func(identity.Site) identity.Site
 	// stored holds the committed reports and next the pending changes, both by ID.
-	stored, next map[string]*report // in next, nil means removed
-	used         map[quotaKey]int
-	dead         map[quotaKey][]*report // withdrawn or expired, the oldest first
-	refused      []RefusedReports
-	forged       map[identity.Site]string // reason of the last forgery, by child
+	stored, pending map[string]*report // in next, nil means removed
+	used            map[quotaKey]int
+	dead            map[quotaKey][]*report // withdrawn or expired, the oldest first
+	refused         []RefusedReports
+	forged          map[identity.Site]string // reason of the last forgery, by child
 }
 
 // quotaKey identifies the quota of a child, or of one of its counties.
@@ -129,7 +129,7 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 		s:       s,
 		k:       k,
 		now:     time.Now().UTC(),
-		next:    map[string]*report{},
+		pending: map[string]*report{},
 		refused: slices.Clone(refused),
 		forged:  map[identity.Site]string{},
 	}
@@ -179,7 +179,7 @@ func (in *intake) addRecord(origin identity.Site, record []byte) {
 // addItem keeps an item if it is the newest version from its origin. It returns false if the quota is full.
 func (in *intake) addItem(origin identity.Site, it item) bool {
 	r := &report{Head: docstore.Head{ID: origin.String() + "/" + it.ID}, Origin: origin, Item: it, Received: in.now}
-	old, changed := in.next[r.ID]
+	old, changed := in.pending[r.ID]
 	if !changed {
 		old = in.stored[r.ID]
 	}
@@ -197,7 +197,7 @@ func (in *intake) addItem(origin identity.Site, it item) bool {
 	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // a time in the future would never age
 		c.Seen = in.now
 	}
-	in.next[r.ID] = r
+	in.pending[r.ID] = r
 	return true
 }
 
@@ -220,7 +220,7 @@ func (in *intake) countUsage() {
 	in.used = map[quotaKey]int{}
 	in.dead = map[quotaKey][]*report{}
 	for _, r := range in.stored {
-		if !in.k.has(r.Item.ID) {
+		if !in.k.ownsID(r.Item.ID) {
 			continue
 		}
 		county, child := in.quotaKeys(r.Origin)
@@ -239,9 +239,9 @@ func (in *intake) evict(key quotaKey) bool {
 	for len(in.dead[key]) > 0 {
 		r := in.dead[key][0]
 		in.dead[key] = in.dead[key][1:]
-		if _, changed := in.next[r.ID]; !changed {
+		if _, changed := in.pending[r.ID]; !changed {
 			county, child := in.quotaKeys(r.Origin)
-			in.next[r.ID] = nil
+			in.pending[r.ID] = nil
 			in.used[county]--
 			in.used[child]--
 			return true
@@ -251,8 +251,8 @@ func (in *intake) evict(key quotaKey) bool {
 }
 
 func (in *intake) changes() (list []docstore.Change) {
-	for _, id := range slices.Sorted(maps.Keys(in.next)) {
-		if r := in.next[id]; r != nil {
+	for _, id := range slices.Sorted(maps.Keys(in.pending)) {
+		if r := in.pending[id]; r != nil {
 			list = append(list, in.s.reports.Put(r))
 		} else {
 			list = append(list, in.s.reports.Remove(in.stored[id]))

@@ -91,8 +91,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
 	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
-	case old.Person && (live || old.Item.Withdrawn),
-		live && (oldEvidence.Basis == BasisHand || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
+	case old.ByUser && (live || old.Item.Withdrawn),
+		live && (oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
 		return
 	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
@@ -208,7 +208,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			// automatic finding from another group, and a block may be a new finding.
 			if o := sharedByGroup[v.Group]; o != nil &&
 				(v.False && !v.At.Before(o.Since) ||
-					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
+					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser) {
 				e.withdraw(o.ID, v.False)
 			} else if v.False && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
 				!v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
@@ -266,7 +266,7 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 		return "", docstore.Invalidf("the attacker was last seen more than 30 days ago")
 	}
 	o.Since = time.Now().UTC()
-	o.Person = true
+	o.ByUser = true
 	return o.Item.key(), docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {

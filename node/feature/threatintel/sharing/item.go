@@ -18,7 +18,7 @@ import (
 
 // Bases of an indicator, which say how a site obtained it.
 const (
-	BasisHand     = "hand"
+	BasisManual   = "hand"
 	BasisImport   = "import"
 	BasisAlert    = "alert"
 	BasisHoneypot = "honeypot"
@@ -68,7 +68,7 @@ func (k kind) id(key string) string {
 	return fmt.Sprintf("%s%.16x", k.idPrefix, gmcrypto.SM3([]byte(key)))
 }
 
-func (k kind) has(id string) bool { return strings.HasPrefix(id, k.idPrefix) }
+func (k kind) ownsID(id string) bool { return strings.HasPrefix(id, k.idPrefix) }
 
 // key returns the indicator's key or the lesson's case number, or "" for a withdrawal.
 func (it *item) key() string {
@@ -122,7 +122,7 @@ func (it *item) rewriteTexts(f func(string) string) {
 
 // check validates an item and normalizes it for storage. Both sender and receiver use it.
 func (it *item) check(k kind, origin identity.Site) (err error) {
-	if len(it.ID) != idLength || !k.has(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" || it.Version <= 0 {
+	if len(it.ID) != idLength || !k.ownsID(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" || it.Version <= 0 {
 		return errors.New("it has no valid ID and version")
 	}
 	switch {
@@ -169,7 +169,7 @@ func (it *item) checkIndicator() error {
 		return errors.New("its confidence, severity, time or alert is out of range")
 	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, c.TLP):
 		return fmt.Errorf("%.40q is not a TLP label", c.TLP)
-	case !slices.Contains([]string{BasisHand, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
+	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
 		return fmt.Errorf("%.40q is not a valid basis", e.Basis)
 	}
 	if !slices.Contains(claim.Types(), c.Type) {

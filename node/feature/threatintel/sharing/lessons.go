@@ -63,7 +63,7 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, Person: true})
+			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
 			return err
@@ -131,7 +131,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 		}
 	}
 	for id := range snap.byID {
-		if !lessons.has(id) || snap.activeReports(id) == nil {
+		if !lessons.ownsID(id) || snap.activeReports(id) == nil {
 			continue
 		}
 		r := snap.activeReports(id)[0]
@@ -262,17 +262,17 @@ func (l *leader) publish(ctx context.Context) error {
 	}
 	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
 		func() error {
-			behind, err := l.isBehind(issue.Key{
+			needsReissue, err := l.isBehind(issue.Key{
 				Issuer: l.cfg.Site,
 				Kind:   threatintel.DocumentKind,
 				Name:   threatintel.DocumentName,
 			})
-			if behind && len(reports) > 0 {
+			if needsReissue && len(reports) > 0 {
 				err = l.cfg.Intel.Republish(ctx)
 			}
 			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-			behind, lessonsErr := l.isBehind(key)
-			if behind {
+			needsReissue, lessonsErr := l.isBehind(key)
+			if needsReissue {
 				return errors.Join(err, l.publishLessons(ctx, key, true))
 			}
 			return errors.Join(err, lessonsErr,

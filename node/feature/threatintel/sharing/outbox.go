@@ -28,15 +28,15 @@ type outgoing struct {
 	docstore.Head
 	Item   item      `json:"item"`
 	Since  time.Time `json:"since"`            // when it was first shared
-	Person bool      `json:"person,omitempty"` // a user shared or withdrew it, so no automatic step may undo that
+	ByUser bool      `json:"person,omitempty"` // a user shared or withdrew it, so no automatic step may undo that
 }
 
 // outboxEdit is a set of pending changes to the outbox.
 type outboxEdit struct {
-	s            *Service
-	now          time.Time
-	stored, next map[string]*outgoing
-	liveCounts   map[string]int // live items, by ID prefix of the kind and by basis
+	s               *Service
+	now             time.Time
+	stored, pending map[string]*outgoing
+	liveCounts      map[string]int // live items, by ID prefix of the kind and by basis
 }
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
@@ -45,7 +45,7 @@ func (s *Service) beginEdit() (*outboxEdit, error) {
 		s:          s,
 		now:        s.cfg.Docs.Clock.Now().UTC(),
 		stored:     stored,
-		next:       map[string]*outgoing{},
+		pending:    map[string]*outgoing{},
 		liveCounts: map[string]int{},
 	}
 	for _, o := range stored {
@@ -63,14 +63,14 @@ func (e *outboxEdit) count(o *outgoing, n int) {
 
 // get returns the current version of an item, or an empty item if there is none.
 func (e *outboxEdit) get(id string) *outgoing {
-	return cmp.Or(e.next[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
+	return cmp.Or(e.pending[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
 }
 
 func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	o.Head = old.Head
 	o.Item.ID = old.ID
 	o.Item.Version = max(e.now.UnixNano(), old.Item.Version+1)
-	e.next[o.ID] = &o
+	e.pending[o.ID] = &o
 	e.count(old, -1)
 	e.count(&o, 1)
 }
@@ -90,19 +90,19 @@ func (e *outboxEdit) put(k kind, o outgoing) error {
 	if !old.Item.isLive(e.now) && e.liveCounts[k.idPrefix] >= k.maxOwn {
 		return fmt.Errorf("%w: a site shares at most %d of these; withdraw some", docstore.ErrFull, k.maxOwn)
 	}
-	if o.Person != old.Person || !sameJSON(o.Item, old.Item) {
+	if o.ByUser != old.ByUser || !sameJSON(o.Item, old.Item) {
 		e.set(old, o)
 	}
 	return nil
 }
 
 func (e *outboxEdit) withdraw(id string, byUser bool) {
-	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, Person: byUser})
+	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, ByUser: byUser})
 }
 
 func (e *outboxEdit) changes() (list []docstore.Change) {
-	for _, id := range slices.Sorted(maps.Keys(e.next)) {
-		list = append(list, e.s.outbox.Put(e.next[id]))
+	for _, id := range slices.Sorted(maps.Keys(e.pending)) {
+		list = append(list, e.s.outbox.Put(e.pending[id]))
 	}
 	return list
 }
@@ -123,7 +123,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		marked = marked[:min(len(marked), threatintel.MarkedMax)]
 		e.withdrawUnmarked(marked, unreadableSources)
 		for _, m := range marked {
-			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).Person {
+			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).ByUser {
 				_ = e.put(indicators, o) // on error, Shared counts it as left out
 			}
 		}
@@ -134,7 +134,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 func outgoingOf(m threatintel.Marked) outgoing {
 	evidence := threatintel.Evidence{Basis: BasisImport, Source: m.Source, First: m.Seen, Last: m.Seen}
 	if m.Source == claim.ManualSource {
-		evidence = threatintel.Evidence{Basis: BasisHand, First: m.Seen, Last: m.Since}
+		evidence = threatintel.Evidence{Basis: BasisManual, First: m.Seen, Last: m.Since}
 	}
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
@@ -154,7 +154,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
 		// The source could not be read, so the indicator may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
-		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
+		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
 			e.withdraw(id, false)
 		}
 	}
@@ -166,7 +166,7 @@ func (e *outboxEdit) pruneDead() (list []docstore.Change) {
 		return nil
 	}
 	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
-		return o.Item.isLive(e.now) || e.next[o.ID] != nil
+		return o.Item.isLive(e.now) || e.pending[o.ID] != nil
 	})
 	slices.SortFunc(dead, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
 	for _, o := range dead[:max(0, len(dead)-withdrawnMax)] {
@@ -202,9 +202,9 @@ func (l *leader) send(ctx context.Context) error {
 	for _, k := range []kind{indicators, lessons} {
 		var withdrawn, live []item // withdrawals go first, because they free quota at the sites above
 		for _, o := range diff.Put {
-			if k.has(o.ID) && o.Item.Withdrawn {
+			if k.ownsID(o.ID) && o.Item.Withdrawn {
 				withdrawn = append(withdrawn, o.Item)
-			} else if k.has(o.ID) {
+			} else if k.ownsID(o.ID) {
 				live = append(live, o.Item)
 			}
 		}
@@ -283,7 +283,7 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 	marked, _, readErr := s.cfg.Intel.Marked()
 	p := SharedPage{Rows: []SharedIndicator{}, Parent: s.cfg.Parent()}
 	for _, m := range marked {
-		if o := e.get(indicators.id(m.Key())); !o.Item.isLive(e.now) && !o.Person {
+		if o := e.get(indicators.id(m.Key())); !o.Item.isLive(e.now) && !o.ByUser {
 			p.LeftOut++
 		}
 	}

@@ -54,7 +54,7 @@ func address(n int, version int64) item {
 		ID:        indicators.id(c.Key()),
 		Version:   version,
 		Indicator: &c,
-		Evidence:  threatintel.Evidence{Basis: BasisHand},
+		Evidence:  threatintel.Evidence{Basis: BasisManual},
 	}
 }
 
