@@ -34,8 +34,9 @@ func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	return 5000, 4000, 1000
 }
 
-// SharingRules configures automatic sharing and adoption at a site. A candidate is an indicator or lesson that sites
-// below have reported. Adopting it puts it into force here and passes it to the sites below.
+// SharingRules configures automatic sharing and adoption at a site. A candidate is an indicator or a lesson (advice
+// from a closed incident) that sites below have reported. Adopting it puts it into force here and passes it to the
+// sites below.
 type SharingRules struct {
 	// Sites is the number of independent sites that must report an indicator before it is adopted. Sites below the same
 	// direct child count as one.
@@ -94,7 +95,8 @@ type decision struct {
 	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
-	// strictly increasing: nodes search their stored events only for indicators newer than those that they know
+	// Added is strictly increasing, because nodes search their stored events only for indicators newer than those that
+	// they know.
 	Added time.Time `json:"added"`
 }
 
@@ -175,7 +177,8 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	}); end != math.MaxInt64 {
 		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
-	// Combine the TLP labels of all reports, and tag the claim with its first three origins.
+	// Combine the TLP labels of all reports, and tag the claim with its first three origins. A claim.WeightedClaim is
+	// one source's claim, and serves here only to pass the labels to claim.Join.
 	labels := make([]claim.WeightedClaim, len(list))
 	c.Tags = slices.Clone(c.Tags)
 	for i, r := range list {
@@ -202,6 +205,7 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	trustedIndex := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
 	var d *decision
 	switch {
+	// Only indicators, not lessons, are adopted by the number of independent reports.
 	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
 		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, 2)}
 	case trustedIndex < 0:
@@ -220,6 +224,7 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 			Indicator: s.mergeReports(list[trustedIndex:trustedIndex+1], 1),
 		}
 	}
+	// guard returns the reason why an indicator must not be used, for example because it is the site's own address.
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
@@ -260,6 +265,8 @@ func (q *quota) count(d *decision, n int) {
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
 	all, byRules, byOneChild := k.adoptionLimits()
+	// An adoption must fit the total limit and, where they apply, the limits for rules and for one child. A rejection
+	// uses no quota.
 	if !d.Rejected &&
 		(q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules ||
 			d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
@@ -299,6 +306,7 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
+			// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
 		} else if reports := s.activeReports(id); reports == nil ||
 			old.Rule != "" && s.decideByRules(rules, reports) == nil {
 			quotas.count(old, -1)

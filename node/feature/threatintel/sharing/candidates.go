@@ -16,7 +16,8 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// States of a candidate or a lesson.
+// States of a candidate or a lesson. A candidate is an indicator or lesson that sites below have reported, and that
+// this site may adopt.
 const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
@@ -157,7 +158,8 @@ type CandidateFilter struct {
 	Text  string `query:"q" maxLength:"1100" doc:"words, all of which must occur"`
 	State string `query:"state" enum:",new,adopted,rejected,held,own,received"`
 	Skip  int    `query:"skip" minimum:"0" maximum:"1000000"`
-	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
+	// Limit defaults to 100.
+	Limit int `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
 // matches reports whether every word of query occurs in one of the texts, ignoring case.
@@ -198,6 +200,7 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 			texts = append(texts, r.Origin.String(), r.Description)
 		}
 		p.States[c.State]++
+		// An empty f.State matches every state.
 		if cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
 			p.Rows = append(p.Rows, c)
 		}
@@ -234,6 +237,8 @@ func sortFairly(list []threatintel.Candidate) {
 	}
 }
 
+// refusals sums the counts of refused reports for each child. They are stored with the bookmarks, which record how far
+// each kind of report has been read.
 func (s *Service) refusals() ([]RefusedReports, error) {
 	marks, err := s.bookmarks.All()
 	sums := map[identity.Site]RefusedReports{}
@@ -267,6 +272,8 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	return nil
 }
 
+// relatedKeys returns the keys under which a value may have been reported: its own, and those of its host and of the
+// networks or parent domains that contain it.
 func (i *index) relatedKeys(value string) (keys []string) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {

@@ -78,6 +78,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
+		// The bookmark holds the committed position. l.positions may be ahead of it, if there was nothing to commit.
 		from := max(mark.Position, l.positions[name], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
@@ -113,15 +114,15 @@ type intake struct {
 	k      kind
 	now    time.Time
 	branch func(identity.Site) identity.Site
-	// stored holds the committed reports and next the pending changes, both by ID.
-	stored, pending map[string]*report // in next, nil means removed
+	// stored holds the committed reports and pending the changes to them, both by ID.
+	stored, pending map[string]*report // in pending, nil means removed
 	used            map[quotaKey]int
 	dead            map[quotaKey][]*report // withdrawn or expired, the oldest first
 	refused         []RefusedReports
 	forged          map[identity.Site]string // reason of the last forgery, by child
 }
 
-// quotaKey identifies the quota of a child, or of one of its counties.
+// quotaKey identifies the quota of a child, or of one of its counties. A county is the first six digits of a site code.
 type quotaKey struct{ child, county identity.Site }
 
 func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
@@ -140,7 +141,7 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 }
 
 func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
-	// a site that only relays through this one is counted under its city
+	// A site that only relays through this one is counted under its city, which is the first four digits of its code.
 	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")}
 	return quotaKey{child.child, triage.County(origin)}, child
 }
@@ -235,6 +236,8 @@ func (in *intake) countUsage() {
 	}
 }
 
+// evict removes the oldest withdrawn or expired report under a quota, skipping those that this batch has changed. It
+// reports whether it removed one.
 func (in *intake) evict(key quotaKey) bool {
 	for len(in.dead[key]) > 0 {
 		r := in.dead[key][0]

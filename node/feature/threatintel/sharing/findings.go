@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// for honeypots and file analysis, so that scanners leave space for findings that users confirm
+	// findingsMax limits the shared findings from honeypots and file analysis, so that scanners leave space for
+	// findings that users confirm.
 	findingsMax     = 1500
 	maxFindingAge   = 7 * claim.Day  // older alerts and triage actions are not shared
 	addressTTL      = 30 * claim.Day // counted from when an attacker was last seen
@@ -113,7 +114,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 }
 
 // advanceBookmark calls read with the position of a bookmark, and commits the changes of read together with the new
-// position.
+// position. read receives a function that begins an edit of the outbox on first use, and returns that edit. Without
+// changes, the position is committed only when it has advanced by more than rereadMax/2.
 func (l *leader) advanceBookmark(
 	ctx context.Context,
 	name string,
@@ -197,6 +199,8 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil {
 			return next, err
 		}
+		// A verdict is users' decision on an alert group. Its Blocked field is the address that is blocked for the
+		// group, or "".
 		sharedByGroup := map[triage.ID]*outgoing{}
 		guard := l.cfg.Intel.GuardFunc()
 		for _, o := range e.stored {

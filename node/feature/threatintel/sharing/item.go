@@ -81,6 +81,7 @@ func (it *item) key() string {
 	return ""
 }
 
+// isLive reports whether the item is neither withdrawn nor expired. Lessons do not expire.
 func (it *item) isLive(now time.Time) bool {
 	return it.Lesson != nil || it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }

@@ -143,6 +143,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			Added:  r.Received,
 		}
 		if d := snap.decisions[id]; d != nil {
+			// A lesson is revised if its origin's text differs from the one that was adopted.
 			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
 			l.State = StateReceived
@@ -166,6 +167,8 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 // receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
 // last.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
+	// here is the site and time for which the policies' terms are evaluated. Runs gives the version in force, and 0
+	// means none.
 	here := issue.Place{
 		Site: s.cfg.Site,
 		Tree: s.cfg.Tree,
@@ -262,6 +265,8 @@ func (l *leader) publish(ctx context.Context) error {
 	}
 	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
 		func() error {
+			// isBehind reports whether a site below holds a later version of a policy than this site. The catalogue is
+			// checked first, and then the lessons.
 			needsReissue, err := l.isBehind(issue.Key{
 				Issuer: l.cfg.Site,
 				Kind:   threatintel.DocumentKind,
@@ -289,6 +294,7 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	if err != nil {
 		return err
 	}
+	// First means that the policy has no earlier version.
 	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}
 	before := "[]"
 	if !draft.First {

@@ -19,7 +19,8 @@ import (
 
 const (
 	withdrawnMax = 5000 // withdrawn and expired items that a site remembers
-	// everything is resent, to replace records that a full or damaged archive lost in transit
+	// resendInterval is how often the whole outbox is sent again, to replace records that a full or damaged archive
+	// lost in transit.
 	resendInterval = 30 * claim.Day
 )
 
@@ -123,6 +124,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		marked = marked[:min(len(marked), threatintel.MarkedMax)]
 		e.withdrawUnmarked(marked, unreadableSources)
 		for _, m := range marked {
+			// A manual entry is always stored. An imported one does not override what a user has shared or withdrawn.
 			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).ByUser {
 				_ = e.put(indicators, o) // on error, Shared counts it as left out
 			}
@@ -155,6 +157,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 		// The source could not be read, so the indicator may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
 		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
+			// This withdrawal is automatic, not by a user.
 			e.withdraw(id, false)
 		}
 	}

@@ -108,6 +108,7 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, decisions: cfg.Decisions.all,
+		// The last argument of Open is the maximum number of documents in the collection.
 		outbox:    docstore.Open[*outgoing](cfg.Docs, "shared items", 20_000),
 		reports:   docstore.Open[*report](cfg.Docs, "reports from below", 3_000_000),
 		rules:     docstore.Open[*storedRules](cfg.Docs, "rules of sharing", 1),
@@ -172,6 +173,8 @@ const (
 	expiryCheckInterval = time.Minute            // how soon expired items are noticed
 )
 
+// currentPeriod returns a number that changes once per expiryCheckInterval. As an input of runIfChanged, it forces a
+// periodic run.
 func currentPeriod() int64 { return time.Now().UnixNano() / int64(expiryCheckInterval) }
 
 // Run performs the sharing work until ctx ends.
