@@ -156,9 +156,9 @@ func listResource(name string, list []any) resource {
 
 // listing is a paged endpoint that returns one value for each object.
 type listing struct {
-	store Store
-	name  string
-	each  func(threat.Object, time.Time) any
+	store  Store
+	name   string
+	render func(threat.Object, time.Time) any
 }
 
 func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
@@ -180,7 +180,7 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		if more {
 			return false
 		}
-		list = append(list, l.each(o, added))
+		list = append(list, l.render(o, added))
 		if len(list) == 1 {
 			w.Header().Set(addedFirst, formatTimestamp(added))
 		}
