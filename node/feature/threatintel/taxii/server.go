@@ -185,6 +185,7 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 			w.Header().Set(addedFirst, formatTimestamp(added))
 		}
 		w.Header().Set(addedLast, formatTimestamp(added))
+		// A request for one object ends at its first match.
 		return objectID == ""
 	})
 	switch page := listResource(l.name, list); {
@@ -231,6 +232,8 @@ func parseFilter(query string) (f filter, err error) {
 	return f, nil
 }
 
+// matches applies the match[...] parameters, each of which is a comma-separated list of accepted values. The version
+// keywords "first", "last" and "all" accept any object.
 func (f filter) matches(o threat.Object) bool {
 	for _, field := range []string{"id", "type", "spec_version"} {
 		if wanted := f.Get("match[" + field + "]"); wanted != "" &&
