@@ -65,10 +65,10 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		update.Losses = append(folder.Losses, update.Losses...)
 		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
 			if update.Refusal != "" {
-				return accountLines(f.Env, update.Account, update.Table)
+				return rowSummaryLines(f.Env, update.Account, update.Table)
 			}
 			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) +
-				accountLines(f.Env, update.Account, update.Table) +
+				rowSummaryLines(f.Env, update.Account, update.Table) +
 				LossLines(f.Env, update.Losses)
 		}); err != nil {
 			return err

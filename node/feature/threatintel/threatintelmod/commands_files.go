@@ -245,13 +245,13 @@ func readingLines(e command.Env, readings []feed.Reading) string {
 	var b strings.Builder
 	for _, r := range readings {
 		b.WriteString(e.Sprintf("%s: %s, %s, objects: %d\n%s%s", terminal.Clean(r.File), r.Format, r.Encoding,
-			r.Objects, accountLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
+			r.Objects, rowSummaryLines(e, r.Account, r.Table), LossLines(e, r.Losses)))
 	}
 	return b.String()
 }
 
-// accountLines reports how many rows were read, from which columns, and which were skipped.
-func accountLines(e command.Env, a flat.Account, summary *table.Summary) string {
+// rowSummaryLines reports how many rows were read, from which columns, and which were skipped.
+func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) string {
 	if a.Rows == 0 {
 		return ""
 	}

@@ -161,8 +161,8 @@ func (m *Module) ownValues() (values []string) {
 // registeredValues lists the websites and assets that the sites below have registered or, if below is false, all the
 // others.
 func (m *Module) registeredValues(below bool) (values []string) {
-	for _, more := range m.OwnValueSources {
-		values = append(values, more(below)...)
+	for _, source := range m.OwnValueSources {
+		values = append(values, source(below)...)
 	}
 	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
 	for site, v := range views {
