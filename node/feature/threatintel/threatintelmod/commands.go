@@ -53,6 +53,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		}
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 		var folder feed.Reading
+		// Everything except a sample may be compressed for sending.
 		request.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
@@ -406,6 +407,7 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	}
 	privateGiven := false // changing another setting, such as trust, must not send a private source to the sites below
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
+	// Unless --private was given, an existing private source of this site stays private.
 	s.Private = s.Private ||
 		!privateGiven &&
 			slices.ContainsFunc(known, func(source threatintel.SourceState) bool {

@@ -281,7 +281,7 @@ func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) stri
 	return b.String()
 }
 
-// LossLines is command.LossLines in the user's language.
+// LossLines lists, in the user's language, the data that was lost in reading or converting a file.
 func LossLines(e command.Env, losses []document.Loss) string {
 	if len(losses) == 0 {
 		return e.T("         nothing lost\n")

@@ -48,6 +48,8 @@ func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route
 	return nil
 }
 
+// shareAction returns the action that shares the named indicators or, if withdraw is set, withdraws them. done is the
+// word printed for each.
 func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
 	source := f.String("source", "", "")
 	group := new(string)

@@ -94,12 +94,14 @@ func (m *Module) open(h *module.Host) (err error) {
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
 		Issue:         m.policy.IssueDraft,
-		SetDetector:   func(d engine.Detector) { rules.Use("library", d) },
-		Raise:         m.Alerts.Raise,
-		OwnHosts:      m.ownValues,
-		Directory:     m.dispatch.Service.Directory.View,
-		Notify:        m.dispatch.Service.Notifier.Send,
+		// Use installs the detector that matches events against the indicators.
+		SetDetector: func(d engine.Detector) { rules.Use("library", d) },
+		Raise:       m.Alerts.Raise,
+		OwnHosts:    m.ownValues,
+		Directory:   m.dispatch.Service.Directory.View,
+		Notify:      m.dispatch.Service.Notifier.Send,
 	}
+	// Below lists the addresses and names that the sites below claim as theirs.
 	cfg.HostsBelow = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store

@@ -54,6 +54,7 @@ func handleIntel[I, O any](
 
 func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Service) {
 	type entryInput struct {
+		// Key is an entry's key (kind:value) or its bare value.
 		Key   string `query:"key" required:"true" maxLength:"4200" doc:"or a bare value"`
 		Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$"`
 	}
@@ -133,8 +134,9 @@ func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		Need:        user.RightTriage,
 		Approval:    user.ApprovePolicies,
 		LongRunning: true,
-		BodyMax:     IntelFileBytesMax*4/3 + 4<<10,
-		Summary:     "Take a file into the library",
+		// The file is base64-encoded, and 4 KiB are left for the other fields.
+		BodyMax: IntelFileBytesMax*4/3 + 4<<10,
+		Summary: "Take a file into the library",
 	},
 		func(
 			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import],
