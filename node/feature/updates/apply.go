@@ -204,7 +204,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		// By default, roll out to 25% of the sites first.
 		r.Rollout = &api.RolloutPlan{Shares: []int{25}}
 	}
-	if u.AtOnce {
+	if u.SkipRollout {
 		r.Rollout = nil
 	}
 	issued, err := s.cfg.Policies.Issue(ctx, r)

@@ -131,21 +131,21 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 
 // Pull updates a source immediately. A failure of the source is reported in the result, and the error is for failures
 // of the site itself.
-func (s *Service) Pull(ctx context.Context, name string, shrink bool) (none UpdateResult, err error) {
+func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
 	defer unlock()
 	src, err := s.loadSource(name)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
 	if err := checkNameAndKind(name, src.Kind); err != nil {
-		return none, api.Problemf(api.CodeNotFound, "", "%v", err)
+		return zero, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
 	if !src.Enabled {
-		return none, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
+		return zero, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
 			"%s is turned off, and nothing is fetched from it", name)
 	}
 	return s.pull(ctx, &update{source: src, allowShrink: shrink})
@@ -195,13 +195,13 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 			return err
 		}
 		raise = updateErr != nil &&
-			(src.Last == nil || src.Last.Failure != r.Failure || time.Since(src.Alerted) >= alertRepeatInterval)
-		src.Kind, src.Last = u.Kind, &r
+			(src.LastResult == nil || src.LastResult.Failure != r.Failure || time.Since(src.LastAlerted) >= alertRepeatInterval)
+		src.Kind, src.LastResult = u.Kind, &r
 		if raise {
-			src.Alerted = r.At
+			src.LastAlerted = r.At
 		}
 		if !u.offline && src.Endpoint == u.Endpoint {
-			src.Tried = r.At
+			src.LastFetched = r.At
 		}
 		if r.State == stateUpdated || r.State == stateUnchanged {
 			src.Updated = u.fetchedAt

@@ -135,19 +135,19 @@ func checkNameAndKind(name, kind string) error {
 // source is the stored document of one source. Its ID is the source's name.
 type source struct {
 	docstore.Head
-	Kind     string           `json:"kind"`
-	Enabled  bool             `json:"enabled,omitempty"`
-	Hours    int              `json:"hours,omitempty"`
-	Endpoint client.Endpoint  `json:"endpoint"` // an empty URL means the publisher's
-	AtOnce   bool             `json:"at_once,omitempty"`
-	Rollout  *api.RolloutPlan `json:"rollout,omitempty"`
+	Kind          string           `json:"kind"`
+	Enabled       bool             `json:"enabled,omitempty"`
+	IntervalHours int              `json:"hours,omitempty"`
+	Endpoint      client.Endpoint  `json:"endpoint"` // an empty URL means the publisher's
+	SkipRollout   bool             `json:"at_once,omitempty"`
+	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
 
-	Tried   time.Time     `json:"tried,omitzero"` // time of the last fetch; zero: a fetch is due
-	Last    *UpdateResult `json:"last,omitempty"`
-	Updated time.Time     `json:"updated,omitzero"`
-	Entries int           `json:"entries,omitempty"`
-	Digest  string        `json:"digest,omitempty"` // digest of the policy last issued
-	Alerted time.Time     `json:"alerted,omitzero"`
+	LastFetched time.Time     `json:"tried,omitzero"` // time of the last fetch; zero: a fetch is due
+	LastResult  *UpdateResult `json:"last,omitempty"`
+	Updated     time.Time     `json:"updated,omitzero"`
+	Entries     int           `json:"entries,omitempty"`
+	Digest      string        `json:"digest,omitempty"` // digest of the policy last issued
+	LastAlerted time.Time     `json:"alerted,omitzero"`
 }
 
 func (s *source) endpoint() client.Endpoint {
@@ -156,18 +156,18 @@ func (s *source) endpoint() client.Endpoint {
 	return e
 }
 
-func (s *source) hours() int { return cmp.Or(s.Hours, lookupKnown(s.ID).Hours, hoursDefault) }
+func (s *source) hours() int { return cmp.Or(s.IntervalHours, lookupKnown(s.ID).Hours, hoursDefault) }
 
 // nextFetch returns when the source is next due.
 func (s *source) nextFetch() time.Time {
 	interval := time.Duration(s.hours()) * time.Hour
 	switch {
-	case s.Tried.IsZero() || s.Tried.After(time.Now()): // the clock was set back
+	case s.LastFetched.IsZero() || s.LastFetched.After(time.Now()): // the clock was set back
 		return time.Now()
-	case s.Last != nil && (s.Last.State == stateFailed || s.Last.State == stateWaiting):
+	case s.LastResult != nil && (s.LastResult.State == stateFailed || s.LastResult.State == stateWaiting):
 		interval = min(interval, retryAfter)
 	}
-	return s.Tried.Add(interval)
+	return s.LastFetched.Add(interval)
 }
 
 // loadSource returns a copy of a source's document, or a new one if there is none.
@@ -206,11 +206,11 @@ func (s *Service) List() (out Updates, err error) {
 			Proxy:   shown.Proxy,
 			Enabled: src.Enabled,
 			Hours:   src.hours(),
-			AtOnce:  src.AtOnce,
+			AtOnce:  src.SkipRollout,
 			Rollout: src.Rollout,
 			Entries: src.Entries,
 			Updated: src.Updated,
-			Last:    src.Last,
+			Last:    src.LastResult,
 		}
 		_, row.Running = s.running.Load(name)
 		if src.Enabled {
@@ -255,7 +255,7 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 			}
 		}
 		if src.Endpoint != before.Endpoint || !before.Enabled {
-			src.Tried = time.Time{}
+			src.LastFetched = time.Time{}
 		}
 		auditText := fmt.Sprintf("set: enabled %t, every %d hours, from %s", src.Enabled, src.hours(),
 			src.endpoint().Redacted().URL)
@@ -264,16 +264,16 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 }
 
 func (s *source) apply(settings UpdateSettings) {
-	s.Hours = cmp.Or(settings.Hours, s.Hours)
+	s.IntervalHours = cmp.Or(settings.Hours, s.IntervalHours)
 	if settings.Enabled != nil {
 		s.Enabled = *settings.Enabled
 	}
 	if settings.AtOnce != nil {
-		s.AtOnce = *settings.AtOnce
+		s.SkipRollout = *settings.AtOnce
 	}
 	if settings.Rollout != nil {
 		s.Rollout = settings.Rollout
-		s.AtOnce = false
+		s.SkipRollout = false
 	}
 	old := s.Endpoint
 	if settings.DefaultURL {

@@ -121,7 +121,7 @@ func (s *site) schedule(name string, due bool) *UpdateResult {
 	s.t.Helper()
 	c, err := s.loadSource(name)
 	if err == nil && due {
-		c.Tried = c.Tried.Add(-25 * time.Hour)
+		c.LastFetched = c.LastFetched.Add(-25 * time.Hour)
 		err = s.cfg.Docs.Commit(s.t.Context(), "", "", s.sources.Put(&c))
 	}
 	if err == nil {
@@ -133,7 +133,7 @@ func (s *site) schedule(name string, due bool) *UpdateResult {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return c.Last
+	return c.LastResult
 }
 
 func rules(n int) (all string) {
