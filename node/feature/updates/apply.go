@@ -104,6 +104,7 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 			return err
 		}
 		u.result.Entries = edit.Entries(u.Kind, body)
+		// Refuse the update if fewer than half of its rules are left.
 		if u.result.Skipped != nil && 2*u.result.Entries < entries {
 			return failf(failRefused, "more than half of its %d rules are refused, such as %s", entries,
 				u.result.Skipped.Reasons[0])
@@ -118,6 +119,7 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 // checkSize rejects an update that has lost more than a quarter of its entries. Indicator lists are more volatile, so
 // they may lose half, and short ones all but one.
 func (u *update) checkSize() error {
+	// u.Entries is the count of the previous update.
 	minEntries := u.Entries - u.Entries/4
 	if u.Kind == policy.KindIndicators {
 		minEntries = u.Entries / 2
@@ -148,6 +150,7 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 		u.result.State = stateUnchanged
 	}
 	var skipped api.SkippedRules
+	// Losses lists the entries that the import left out.
 	for _, l := range imported.Losses {
 		skipped.Count += l.Count
 		if len(skipped.Reasons) < 20 {
@@ -176,6 +179,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	switch {
 	case rolloutState == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
+	// The content equals the newest version, or the version that this source issued last.
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
 		// a scheduled update does not reissue content that was rolled back
 		u.result.State = stateUnchanged

@@ -94,6 +94,7 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		}
 		results = append(results, r)
 	}
+	// If every source failed, the package is not recorded as applied.
 	if !slices.ContainsFunc(results, func(r UpdateResult) bool { return r.State != stateFailed }) {
 		return results, nil
 	}

@@ -194,6 +194,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		if err != nil || src.Version == 0 && u.Version != 0 { // it was removed meanwhile
 			return err
 		}
+		// Raise an alert for a new kind of failure, and repeat it every alertRepeatInterval.
 		raise = updateErr != nil &&
 			(src.LastResult == nil || src.LastResult.Failure != r.Failure || time.Since(src.LastAlerted) >= alertRepeatInterval)
 		src.Kind, src.LastResult = u.Kind, &r

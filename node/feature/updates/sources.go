@@ -263,6 +263,7 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 	})
 }
 
+// apply merges the settings into the source. Fields that are not set keep their values.
 func (s *source) apply(settings UpdateSettings) {
 	s.IntervalHours = cmp.Or(settings.Hours, s.IntervalHours)
 	if settings.Enabled != nil {
@@ -279,7 +280,7 @@ func (s *source) apply(settings UpdateSettings) {
 	if settings.DefaultURL {
 		old = client.Endpoint{}
 	}
-	// a different party could read the request, so drop the credentials
+	// With a new URL, proxy or root certificates, a different party could read the request, so drop the credentials.
 	if settings.URL != "" || settings.Proxy != "" && settings.Proxy != old.Proxy || settings.Roots != "" {
 		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
 	}
