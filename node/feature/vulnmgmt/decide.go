@@ -29,11 +29,11 @@ type Decision struct {
 // marks.
 func (d *Decision) apply(t *tracking) {
 	t.FalsePositive = d != nil && d.State == FalsePositive
-	t.Accepted = 0
+	t.AcceptedUntil = 0
 	switch {
 	case d == nil:
 	case d.State == Accepted:
-		t.Accepted = d.Until.UnixMilli()
+		t.AcceptedUntil = d.Until.UnixMilli()
 	case d.State == Fixed:
 		t.markFixed(d.Changed)
 	}
@@ -42,7 +42,7 @@ func (d *Decision) apply(t *tracking) {
 // markFixed records a user's statement that the vulnerability was fixed at the given time, unless it has been seen
 // since.
 func (t *tracking) markFixed(at time.Time) {
-	if t.Fixed == 0 && t.Seen <= at.UnixMilli() {
+	if t.Fixed == 0 && t.LastSeen <= at.UnixMilli() {
 		t.Fixed = at.UnixMilli()
 	}
 }
@@ -80,7 +80,7 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}
 	if err := svc.rebuild(func(t *tracking) {
 		// a source still reports it, so any verdict but Fixed reopens it
-		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.Seen != 0 {
+		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.LastSeen != 0 {
 			t.Fixed = 0
 			t.Ticket = ""
 		}

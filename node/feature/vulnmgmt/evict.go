@@ -43,9 +43,9 @@ func (svc *Service) enableEviction() {
 // first.
 func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Priority {
 	addr, err := netip.ParseAddr(host)
-	if err != nil || record.Surveyed != 0 ||
+	if err != nil || record.LastScanned != 0 ||
 		slices.ContainsFunc(record.Entries, func(e entry) bool {
-			return e.Ticket != "" || e.Accepted != 0 || e.FalsePositive
+			return e.Ticket != "" || e.AcceptedUntil != 0 || e.FalsePositive
 		}) {
 		return lwwstore.Referenced
 	}
@@ -62,7 +62,7 @@ func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Pr
 // expireVanished removes the evictable hosts that no source has reported for passiveRetention.
 func (svc *Service) expireVanished(now time.Time) error {
 	for _, h := range svc.index.localHosts() {
-		if !h.Surveyed.IsZero() {
+		if !h.LastScanned.IsZero() {
 			continue
 		}
 		record, _, err := svc.hostRecords.Get(svc.cfg.Site, h.Host)
@@ -91,9 +91,9 @@ func (svc *Service) expireVanished(now time.Time) error {
 // wasEvicted reports whether a vulnerability is missing only because its source report was evicted, in which case it
 // must not count as fixed.
 func (r *mergedReports) wasEvicted(e entry) bool {
-	// An entry with a Basis was inferred from a product version, which either a scan or a banner supplied.
-	if e.Basis != "" {
-		return r.Surveyed == 0 && !r.sources[sourceAssets]
+	// An entry with a ProductDigest was inferred from a product version, which either a scan or a banner supplied.
+	if e.ProductDigest != "" {
+		return r.LastScanned == 0 && !r.sources[sourceAssets]
 	}
 	return e.Tools == traffic.Source && !r.sources[traffic.Source]
 }

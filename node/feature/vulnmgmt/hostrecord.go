@@ -19,16 +19,16 @@ import (
 type hostRecord struct {
 	Name string `json:"name,omitempty"`
 	Zone string `json:"zone,omitempty"`
-	// Surveyed is the time of the last active scan in Unix milliseconds, or 0 if there was none.
-	Surveyed int64   `json:"surveyed,omitempty"`
-	Entries  []entry `json:"lines,omitempty"`
+	// LastScanned is the time of the last active scan in Unix milliseconds, or 0 if there was none.
+	LastScanned int64   `json:"surveyed,omitempty"`
+	Entries     []entry `json:"lines,omitempty"`
 }
 
 type entry struct {
 	Definition
 	tracking
 	// if it was inferred only from a product version: a digest of that product and version
-	Basis string `json:"basis,omitempty"`
+	ProductDigest string `json:"basis,omitempty"`
 }
 
 // Kinds of vulnerabilities.
@@ -61,10 +61,10 @@ type Definition struct {
 // tracking is the per-host state of a vulnerability. Times are Unix milliseconds.
 type tracking struct {
 	ID            string `json:"id"`
-	First         int64  `json:"first"`
-	Seen          int64  `json:"seen"` // 0: no source reports it any more; any new report reopens it
+	FirstSeen     int64  `json:"first"`
+	LastSeen      int64  `json:"seen"` // 0: no source reports it any more; any new report reopens it
 	Fixed         int64  `json:"mended,omitempty"`
-	Accepted      int64  `json:"accepted,omitempty"` // accepted until this time
+	AcceptedUntil int64  `json:"accepted,omitempty"` // accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
 	Ticket        string `json:"ticket,omitempty"`
 }
@@ -102,7 +102,7 @@ type mergedReports struct {
 	sources    map[string]bool
 }
 
-func basisOf(p vuln.Product) string {
+func productDigest(p vuln.Product) string {
 	return hashLetters(8, strconv.Itoa(int(p.Port)), p.Name, p.Version, p.CPE)
 }
 
@@ -121,14 +121,14 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		report := it.Value
 		merged.sources[report.Source] = true
 		if !isPassive(report.Source) {
-			merged.Surveyed = max(merged.Surveyed, report.At.UnixMilli())
+			merged.LastScanned = max(merged.LastScanned, report.At.UnixMilli())
 		}
 		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name),
 			append(merged.findings, report.Findings...),
 			append(merged.products, report.Products...)
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
-				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], basisOf(p), report.At, report.Source+": "+f.Evidence
+				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At, report.Source+": "+f.Evidence
 				merged.findings = append(merged.findings, f)
 			}
 			if len(merged.findings) > 10*perHostMax {
@@ -176,15 +176,15 @@ func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
 		e.Component = cmp.Or(e.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
 		e.Local = e.Local || givesNoFoothold(f.Vector)
 		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()
-		e.First = min(cmp.Or(e.First, first), first)
-		e.Seen = max(e.Seen, f.Seen.UnixMilli())
+		e.FirstSeen = min(cmp.Or(e.FirstSeen, first), first)
+		e.LastSeen = max(e.LastSeen, f.Seen.UnixMilli())
 		for _, kind := range []string{KindConfiguration, KindPassword} {
 			if slices.Contains(f.Tags, kind) {
 				e.Kind = kind
 			}
 		}
 		if e.Tools == catalog.Tool {
-			e.Basis = f.Check
+			e.ProductDigest = f.Check
 		}
 	}
 	return e
@@ -230,42 +230,42 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 		prev, known := unmatched[e.ID]
 		delete(unmatched, e.ID)
 		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
-		if known && (prev.Fixed == 0 || e.Seen <= prev.Fixed && prev.Seen != 0) {
-			e.First = min(prev.First, e.First)
+		if known && (prev.Fixed == 0 || e.LastSeen <= prev.Fixed && prev.LastSeen != 0) {
+			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
 			e.Fixed = prev.Fixed
 			e.Ticket = prev.Ticket
 		} else {
 			out.New++
 		}
 	}
-	// Now handle the old entries that no source reports any more. installed holds the Basis of each product that the
+	// Now handle the old entries that no source reports any more. installed holds the ProductDigest of each product that the
 	// host still has.
 	var installed map[string]bool
 	for _, prev := range old {
 		if _, missing := unmatched[prev.ID]; !missing {
 			continue
 		}
-		if prev.Basis != "" && installed == nil {
+		if prev.ProductDigest != "" && installed == nil {
 			installed = map[string]bool{}
 			for _, p := range r.products {
-				installed[basisOf(p)] = true
+				installed[productDigest(p)] = true
 			}
 		}
 		switch {
 		case prev.Fixed != 0 && now.Sub(time.UnixMilli(prev.Fixed)) > fixedRetention:
 			continue
 		case prev.Fixed != 0:
-			prev.Seen = 0
+			prev.LastSeen = 0
 		case r.wasEvicted(prev):
 			continue
 		// The catalogue is not loaded yet and the product is still there, so the entry is kept unchanged.
-		case cat.edition == 0 && installed[prev.Basis]:
-		case installed[prev.Basis], cat.Canonical(prev.Number) != prev.Number:
+		case cat.edition == 0 && installed[prev.ProductDigest]:
+		case installed[prev.ProductDigest], cat.Canonical(prev.Number) != prev.Number:
 			// the catalogue has dropped or renumbered it, so it does not count as fixed
 			continue
 		default:
 			prev.Fixed = now.UnixMilli()
-			prev.Seen = 0
+			prev.LastSeen = 0
 			out.Fixed++
 		}
 		r.Entries = append(r.Entries, prev)
@@ -300,7 +300,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 			}
 		}
 		out.Dropped += merged.trimToFit()
-		if !had || merged.Name != old.Name || merged.Zone != old.Zone || merged.Surveyed != old.Surveyed ||
+		if !had || merged.Name != old.Name || merged.Zone != old.Zone || merged.LastScanned != old.LastScanned ||
 			!slices.Equal(merged.Entries, old.Entries) {
 			changed[host] = merged.hostRecord
 		}

@@ -16,18 +16,18 @@ import (
 
 // Host is the in-memory form of a host record.
 type Host struct {
-	Site     identity.Site
-	Host     string
-	Addr     netip.Addr // invalid if the host is known only by name
-	Zone     string
-	Surveyed time.Time // when the host was last scanned for vulnerabilities
+	Site        identity.Site
+	Host        string
+	Addr        netip.Addr // invalid if the host is known only by name
+	Zone        string
+	LastScanned time.Time // when the host was last scanned for vulnerabilities
 
 	name  string
 	items []item
 }
 
 // IsBlank reports whether the host has no vulnerabilities and has never been scanned.
-func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.Surveyed.IsZero() }
+func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.LastScanned.IsZero() }
 
 type item struct {
 	definition unique.Handle[Definition]
@@ -58,7 +58,7 @@ func (t *tracking) state(now int64) State {
 		return FalsePositive
 	case t.Fixed != 0:
 		return Fixed
-	case t.Accepted > now:
+	case t.AcceptedUntil > now:
 		return Accepted
 	case t.Ticket != "":
 		return Ticketed
@@ -83,7 +83,7 @@ func (e *entry) isValid() bool {
 	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
 		len(e.Tools) + len(e.Ticket)
 	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= 1200 && slices.Contains(kinds, e.Kind) &&
-		areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
+		areValidTimes(e.FirstSeen, e.LastSeen, e.Fixed, e.AcceptedUntil)
 }
 
 // index holds the host records of this site and of the sites below in memory.
@@ -116,7 +116,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		i.bySite[it.Origin] -= len(i.hosts[at].items)
 	}
 	record := it.Value
-	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.Surveyed) {
+	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.LastScanned) {
 		if had {
 			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}
@@ -127,12 +127,12 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
 	}
 	h := &Host{
-		Site:     it.Origin,
-		Host:     it.Key,
-		Zone:     truncate(record.Zone, 200),
-		Surveyed: timeFromMillis(record.Surveyed),
-		name:     truncate(record.Name, 255),
-		items:    make([]item, 0, limit),
+		Site:        it.Origin,
+		Host:        it.Key,
+		Zone:        truncate(record.Zone, 200),
+		LastScanned: timeFromMillis(record.LastScanned),
+		name:        truncate(record.Name, 255),
+		items:       make([]item, 0, limit),
 	}
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
 	for _, e := range record.Entries[:limit] {

@@ -12,8 +12,8 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// None is the zone or system of hosts that have none.
-const None = "-"
+// NoGroup is the zone or system of hosts that have none.
+const NoGroup = "-"
 
 // Filter selects vulnerabilities. Empty fields do not filter.
 type Filter struct {
@@ -65,7 +65,7 @@ var (
 
 const (
 	stateFacetCount = 5 // the states are the first facets
-	anyState        = 1<<stateFacetCount - 1
+	allStatesMask   = 1<<stateFacetCount - 1
 	// needsFixMask has the bits of "open" and "ticketed".
 	needsFixMask = 0b11
 )
@@ -86,7 +86,7 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
-	return state | r.facets | facetExposed*bit(r.Exposed) | facetImportant*bit(r.important)
+	return state | r.facets | facetExposed*boolToInt(r.Exposed) | facetImportant*boolToInt(r.important)
 }
 
 // wordMask has a bit for each word of a search. A vulnerability matches if no word is missing from both its definition
@@ -112,12 +112,12 @@ func newSearch(f Filter) *search {
 		Filter:    f,
 		words:     strings.Fields(strings.ToLower(f.Text)),
 		stateMask: cmp.Or(facetBit(f.State), needsFixMask),
-		onlyMask:  cmp.Or(facetBit(f.Only), anyState),
+		onlyMask:  cmp.Or(facetBit(f.Only), allStatesMask),
 	}
 	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
-		s.stateMask = anyState
+		s.stateMask = allStatesMask
 	}
 	return s
 }
@@ -152,15 +152,15 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		}
 		asset = ranking.Assets.At(h.Site, h.Addr)
 		label := asset.Label()
-		zone := cmp.Or(zoneOf(h, &asset), None)
-		system := cmp.Or(label.System, None)
+		zone := cmp.Or(zoneOf(h, &asset), NoGroup)
+		system := cmp.Or(label.System, NoGroup)
 		// An empty filter field matches every host.
 		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
 			continue
 		}
 		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
-		for ranked := range ranking.Of(h, &asset) {
+		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
 			if ranked.missingWords == unsearched {
 				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
 					ranked.Component, ranked.Tools)

@@ -15,7 +15,7 @@ func (svc *Service) EachOpen(each func(site identity.Site, unit string, level in
 		}
 		asset := ranking.Assets.At(h.Site, h.Addr)
 		unit := asset.Label().Unit
-		for ranked := range ranking.Of(h, &asset) {
+		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
 			if ranked.facetMask()&needsFixMask != 0 {
 				each(h.Site, unit, int(ranked.level))
 			}

@@ -89,7 +89,7 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	}
 	def.level = uint8(Level(def.Severity))
 	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) |
-		facetBit("exploited")*bit(def.Exploited)
+		facetBit("exploited")*boolToInt(def.Exploited)
 	r.enriched[handle] = def
 	return def
 }
@@ -111,11 +111,11 @@ func (r *Ranked) ID() string { return r.tracking.ID }
 
 // Span returns when the vulnerability was first seen, and when it was fixed.
 func (r *Ranked) Span() (first, fixed time.Time) {
-	return timeFromMillis(r.tracking.First), timeFromMillis(r.tracking.Fixed)
+	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.Fixed)
 }
 
-// Of yields the vulnerabilities of host h, ranked in the context of its asset a.
-func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
+// VulnerabilitiesOf yields the vulnerabilities of host h, ranked in the context of its asset a.
+func (r *Ranking) VulnerabilitiesOf(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
 		important := a.Important()
 		// Port 0 asks whether the asset is exposed at all.
@@ -130,7 +130,7 @@ func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 				tracking:           &it.tracking,
 			}
 			ranked.Exposed = exposed && a.Exposed(ranked.Port)
-			ranked.Priority = int(ranked.priorities[bit(ranked.Exposed)][bit(important)])
+			ranked.Priority = int(ranked.priorities[boolToInt(ranked.Exposed)][boolToInt(important)])
 			if !yield(ranked) {
 				return
 			}
@@ -138,7 +138,7 @@ func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	}
 }
 
-func bit(set bool) uint16 {
+func boolToInt(set bool) uint16 {
 	if set {
 		return 1
 	}
@@ -199,10 +199,10 @@ func (r *Ranking) Row(ranked Ranked) Row {
 		Points:             ranked.points(ranked.Exposed, ranked.important),
 		State:              ranked.State,
 		Ticket:             track.Ticket,
-		First:              timeFromMillis(track.First),
-		Seen:               timeFromMillis(track.Seen),
+		First:              timeFromMillis(track.FirstSeen),
+		Seen:               timeFromMillis(track.LastSeen),
 		Fixed:              timeFromMillis(track.Fixed),
-		Until:              timeFromMillis(track.Accepted),
+		Until:              timeFromMillis(track.AcceptedUntil),
 	}
 }
 

@@ -40,7 +40,7 @@ func (svc *Service) find(id string) (Row, error) {
 			if !slices.ContainsFunc(h.items, func(it item) bool { return it.ID == id }) {
 				continue
 			}
-			for ranked := range ranking.Of(h, new(ranking.Assets.At(h.Site, h.Addr))) {
+			for ranked := range ranking.VulnerabilitiesOf(h, new(ranking.Assets.At(h.Site, h.Addr))) {
 				if ranked.ID() == id {
 					return ranking.Row(ranked), nil
 				}
@@ -52,7 +52,7 @@ func (svc *Service) find(id string) (Row, error) {
 
 // Show returns the details of a vulnerability. A scanner's evidence quotes a machine's responses and may hold
 // passwords, so it is omitted unless raw is set.
-func (svc *Service) Show(id string, raw bool) (Detail, error) {
+func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 	row, err := svc.find(id)
 	cat := svc.catalog.Load()
 	e := cat.Entry(row.Number)
@@ -79,7 +79,7 @@ func (svc *Service) Show(id string, raw bool) (Detail, error) {
 		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
 			f := all.findings[member]
 			f.Evidence = svc.cfg.Mask(f.Evidence)
-			if !raw && f.Tool != catalog.Tool && f.Tool != traffic.Source {
+			if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {
 				f.Evidence = ""
 			}
 			d.Findings = append(d.Findings, f)

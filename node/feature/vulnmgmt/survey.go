@@ -19,12 +19,12 @@ import (
 
 // sourceReport holds one source's findings for one host. Its key is the host, source and scope, separated by newlines.
 type sourceReport struct {
-	Source   string         `json:"source"`
-	Name     string         `json:"name,omitempty"` // the host's name
-	At       time.Time      `json:"at"`
-	Covered  time.Time      `json:"covered,omitzero"` // when the source last scanned the host completely
-	Findings []vuln.Finding `json:"findings,omitempty"`
-	Products []vuln.Product `json:"products,omitempty"`
+	Source       string         `json:"source"`
+	Name         string         `json:"name,omitempty"` // the host's name
+	At           time.Time      `json:"at"`
+	LastFullScan time.Time      `json:"covered,omitzero"` // when the source last scanned the host completely
+	Findings     []vuln.Finding `json:"findings,omitempty"`
+	Products     []vuln.Product `json:"products,omitempty"`
 }
 
 // Outcome counts the changes made by a survey, which is a set of findings from one source.
@@ -110,7 +110,7 @@ func (svc *Service) splitSurvey(
 		reportFor(h)
 	}
 	for _, h := range s.Covered {
-		reportFor(h).Covered = at
+		reportFor(h).LastFullScan = at
 	}
 	products := slices.Clip(s.Products)
 	for _, f := range s.Findings {
@@ -209,16 +209,16 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	if time.Until(st.At) > 0 { // written with a clock that was ahead, which must not block all later reports
 		st.At = update.At
-		st.Covered = time.Time{}
+		st.LastFullScan = time.Time{}
 		for i := range st.Findings {
 			st.Findings[i].Seen = clampTime(st.Findings[i].Seen, update.At)
 		}
 	}
-	if update.At.Before(st.Covered) {
+	if update.At.Before(st.LastFullScan) {
 		out.Stale += len(update.Findings)
 		return
 	}
-	fullScan := !update.Covered.IsZero()
+	fullScan := !update.LastFullScan.IsZero()
 	repeated := map[string]bool{}
 	newer := map[string]bool{}
 	for i := range update.Findings {
@@ -249,7 +249,7 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	}
 	st.Source = update.Source
 	st.Name = cmp.Or(update.Name, st.Name)
-	st.Covered = cmp.Or(update.Covered, st.Covered)
+	st.LastFullScan = cmp.Or(update.LastFullScan, st.LastFullScan)
 	out.Dropped += st.trimToFit()
 }
 

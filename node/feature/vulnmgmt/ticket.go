@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Order is a request to create a ticket.
-type Order struct {
+// TicketRequest is a request to create a ticket.
+type TicketRequest struct {
 	IDs  []string `json:"ids" minItems:"1" maxItems:"20" doc:"weaknesses of one host"`
 	Unit string   `json:"unit,omitempty" maxLength:"100" doc:"default: the owner of the address"`
 }
@@ -39,8 +39,8 @@ var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
 // systemCaller is the caller for actions that the program takes on its own.
 var systemCaller = cases.Caller{Staff: true}
 
-// Ticket creates a ticket for vulnerabilities, addressed to the unit that owns their host, at this site or below.
-func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (cases.Row, error) {
+// CreateTicket creates a ticket for vulnerabilities, addressed to the unit that owns their host, at this site or below.
+func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, o TicketRequest) (cases.Row, error) {
 	svc.ticketing.Lock()
 	defer svc.ticketing.Unlock()
 	var list []Detail
@@ -264,16 +264,16 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 			fixed = append(fixed, name)
 		// There is nothing to retest if no retest is pending or the vulnerability needs no fix.
 		case t.retestRequested.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
-		case it.Seen > t.retestRequested.UnixMilli():
+		case it.LastSeen > t.retestRequested.UnixMilli():
 			unfixed = append(unfixed, name)
 		case svc.canRescan(h, def):
 			ports = append(ports, def.Port)
 		}
 	}
-	result := func(word, text string, names []string) cases.Entry {
+	result := func(outcome, text string, names []string) cases.Entry {
 		return cases.Entry{
 			What:  retested,
-			Attrs: map[string]string{"result": word},
+			Attrs: map[string]string{"result": outcome},
 			Text:  text + strings.Join(names, "、"),
 		}
 	}

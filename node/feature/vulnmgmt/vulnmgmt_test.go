@@ -67,7 +67,7 @@ func (s *site) stand(want string) {
 }
 
 func (s *site) ticket() string {
-	return vulnmgmttest.Must(s.Ticket(s.t.Context(), analyst, vulnmgmt.Order{IDs: []string{s.rows()[0].ID}})).Number
+	return vulnmgmttest.Must(s.CreateTicket(s.t.Context(), analyst, vulnmgmt.TicketRequest{IDs: []string{s.rows()[0].ID}})).Number
 }
 
 func (s *site) enter(who cases.Caller, number, what string, said map[string]string) cases.View {
@@ -134,7 +134,7 @@ func TestARetestFailsAndThenClosesTheTicket(t *testing.T) {
 	atCounty(t, func(t *testing.T, s *site) {
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.0"))
 		number := s.ticket()
-		_, err := s.Ticket(t.Context(), analyst, vulnmgmt.Order{IDs: []string{s.rows()[0].ID}})
+		_, err := s.CreateTicket(t.Context(), analyst, vulnmgmt.TicketRequest{IDs: []string{s.rows()[0].ID}})
 		vulnmgmttest.AssertPrints(t, "true", errors.Is(err, docstore.ErrInvalid))
 		s.versions <- "2.14.1"
 		v := s.enter(owner, number, "retest asked for", nil)

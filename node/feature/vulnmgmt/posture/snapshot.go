@@ -181,8 +181,8 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	}
 	s := sn.addAsset(key, a)
 	s.hosts = append(s.hosts, h)
-	s.marks.Set(risk.Scanned, sn.at.Sub(h.Surveyed) < surveyValidity)
-	for vulnerability := range sn.ranking.Of(h, &s.Asset) {
+	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < surveyValidity)
+	for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
 		if !vulnerability.State.Exists() {
 			continue
 		}
@@ -321,7 +321,7 @@ func (s *assetState) factors() risk.Factors {
 func (sn *snapshot) vulnerabilities(s *assetState) iter.Seq[vulnmgmt.Ranked] {
 	return func(yield func(vulnmgmt.Ranked) bool) {
 		for _, h := range s.hosts {
-			for vulnerability := range sn.ranking.Of(h, &s.Asset) {
+			for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
 				if !yield(vulnerability) {
 					return
 				}

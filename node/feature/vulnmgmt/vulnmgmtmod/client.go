@@ -37,7 +37,7 @@ func ForgetVulnerabilities(ctx context.Context, c *api.Client, host string) erro
 }
 
 // TicketVulnerabilities opens a ticket for the unit that owns the vulnerabilities' host.
-func TicketVulnerabilities(ctx context.Context, c *api.Client, o vulnmgmt.Order) (cases.Row, error) {
+func TicketVulnerabilities(ctx context.Context, c *api.Client, o vulnmgmt.TicketRequest) (cases.Row, error) {
 	return api.Post[cases.Row](ctx, c, RouteVulnerabilities+"/ticket", o)
 }
 

@@ -78,7 +78,7 @@ func vulnTicketCommand() command.Command {
     fengsui vulnerability ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			unit := f.String("unit", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.Order{IDs: f.Args, Unit: *unit})
+				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.TicketRequest{IDs: f.Args, Unit: *unit})
 				return command.Present(f, ticket, err, func(row cases.Row) string {
 					if row.Sent.IsZero() {
 						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n",

@@ -120,12 +120,12 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		ID:      "ticket-weaknesses",
 		Summary: "Send vulnerabilities to the unit that owns their host",
 	},
-		func(ctx context.Context, in *api.Body[vulnmgmt.Order]) (cases.Row, error) {
+		func(ctx context.Context, in *api.Body[vulnmgmt.TicketRequest]) (cases.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
 				return cases.Row{}, err
 			}
-			return vulns.Ticket(ctx, who, in.Body)
+			return vulns.CreateTicket(ctx, who, in.Body)
 		})
 	type verdict struct {
 		ID   string `path:"id" maxLength:"64"`
