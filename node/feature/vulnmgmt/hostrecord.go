@@ -76,6 +76,7 @@ const (
 	portLetters     = 4
 )
 
+// hashLetters hashes the strings to n lower-case letters.
 func hashLetters(n int, of ...string) string {
 	sum := gmcrypto.SM3([]byte(strings.Join(of, "\x00")))
 	for i := range n {
@@ -128,6 +129,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 			append(merged.products, report.Products...)
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
+				// For a finding from the catalogue, Check holds the digest of the affected product.
 				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At, report.Source+": "+f.Evidence
 				merged.findings = append(merged.findings, f)
 			}
@@ -212,6 +214,8 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 		}
 	}
 	for i, e := range r.Entries {
+		// An orphan is an old entry whose ID no longer occurs. A new entry continues it if they share the ID prefix,
+		// and their ports are equal or one is unknown.
 		if orphan, ok := orphans[e.ID[:idPrefixLetters]]; ok && byID[e.ID].ID == "" &&
 			(orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port) {
 			r.Entries[i].ID = orphan.ID
@@ -238,7 +242,7 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 			out.New++
 		}
 	}
-	// Now handle the old entries that no source reports any more. installed holds the ProductDigest of each product that the
+	// Now handle the old entries that no source reports any more. installed holds the digest of each product that the
 	// host still has.
 	var installed map[string]bool
 	for _, prev := range old {
@@ -327,6 +331,7 @@ func (r *hostRecord) trimToFit() (dropped int) {
 		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity),
 			cmp.Compare(a.ID, b.ID))
 	})
+	// This many entries always fit, so their size need not be measured.
 	const surelyFit = 300
 	if len(r.Entries) <= surelyFit {
 		return 0

@@ -29,6 +29,7 @@ type Host struct {
 // IsBlank reports whether the host has no vulnerabilities and has never been scanned.
 func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.LastScanned.IsZero() }
 
+// item is one vulnerability of a host. Its definition is interned, because many hosts share it.
 type item struct {
 	definition unique.Handle[Definition]
 	tracking

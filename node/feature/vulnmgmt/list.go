@@ -24,8 +24,9 @@ type Filter struct {
 	System string `query:"system" maxLength:"256" doc:"- for none"`
 	// State defaults to the vulnerabilities that need a fix: open or ticketed. "mended" means fixed.
 	State string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
-	Only  string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
-	By    string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
+	// Only selects one severity, one kind, or the vulnerabilities that are exploited, exposed or on an important asset.
+	Only string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
+	By   string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
 	// To get beyond the maximum offset, narrow the filter or export the table.
 	Offset int `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
 	Limit  int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
@@ -38,7 +39,8 @@ type Listing struct {
 	Hosts int   `json:"hosts"`
 	// Counts gives, for each value of Filter.State and Filter.Only, the total that choosing this value would yield.
 	Counts map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
-	Groups []Group        `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
+	// Groups is ordered by severity, the most severe first.
+	Groups []Group `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
 	// Catalog reports whether a vulnerability catalogue is in force.
 	Catalog bool `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
 }
@@ -86,11 +88,12 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
+	// Multiplying by a boolean converted to 0 or 1 includes a facet only if it applies.
 	return state | r.facets | facetExposed*boolToInt(r.Exposed) | facetImportant*boolToInt(r.important)
 }
 
-// wordMask has a bit for each word of a search. A vulnerability matches if no word is missing from both its definition
-// and its host.
+// wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in its
+// host.
 type wordMask uint32
 
 const (
@@ -112,7 +115,8 @@ func newSearch(f Filter) *search {
 		Filter:    f,
 		words:     strings.Fields(strings.ToLower(f.Text)),
 		stateMask: cmp.Or(facetBit(f.State), needsFixMask),
-		onlyMask:  cmp.Or(facetBit(f.Only), allStatesMask),
+		// Every vulnerability has a state bit, so without an Only filter this mask matches all of them.
+		onlyMask: cmp.Or(facetBit(f.Only), allStatesMask),
 	}
 	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
@@ -147,6 +151,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	groups := grouper{by: f.By, named: map[string]int{}}
 	var asset lookup.Asset
 	for _, h := range ranking.Hosts {
+		// Skip hosts without vulnerabilities, and those that match the Host filter by neither address, name nor
+		// network.
 		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
 			continue
 		}
@@ -165,6 +171,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
 					ranked.Component, ranked.Tools)
 			}
+			// Some search word occurs in neither the definition nor the host.
 			if ranked.missingWords&hostMissing != 0 {
 				continue
 			}

@@ -31,6 +31,7 @@ type Detail struct {
 
 // find looks up a vulnerability by ID. It searches this site first, so that a site below cannot shadow a local one.
 func (svc *Service) find(id string) (Row, error) {
+	// The scope "CODE!" is this site alone, and "" is all sites.
 	for _, scope := range []string{svc.cfg.Site.String() + "!", ""} {
 		ranking, err := svc.Ranking(scope)
 		if err != nil {
@@ -51,7 +52,7 @@ func (svc *Service) find(id string) (Row, error) {
 }
 
 // Show returns the details of a vulnerability. A scanner's evidence quotes a machine's responses and may hold
-// passwords, so it is omitted unless raw is set.
+// passwords, so it is omitted unless withEvidence is set.
 func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 	row, err := svc.find(id)
 	cat := svc.catalog.Load()

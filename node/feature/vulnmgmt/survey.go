@@ -109,6 +109,7 @@ func (svc *Service) splitSurvey(
 	for _, h := range partlyScanned {
 		reportFor(h)
 	}
+	// Covered lists the hosts that the source scanned completely.
 	for _, h := range s.Covered {
 		reportFor(h).LastFullScan = at
 	}
@@ -234,6 +235,7 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		return fullScan || repeated[findingKey(&f)]
 	})
 	for _, f := range update.Findings {
+		// Add the findings that are still present, unless a newer one is already stored.
 		if f.Status.NeedsFix() && (len(newer) == 0 || !newer[findingKey(&f)]) {
 			st.Findings = append(st.Findings, f)
 		}

@@ -314,6 +314,7 @@ func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error
 	if !errors.Is(err, cases.ErrUnknown) && (err != nil || v.Closed.IsZero()) {
 		return err
 	}
+	// The vulnerabilities count as fixed only if the ticket was closed without a special outcome and its retest passed.
 	passed := v.Outcome == "" && newTicketState(v).retestPassed
 	return svc.rebuild(func(t *tracking) {
 		if t.Ticket == number && passed {
