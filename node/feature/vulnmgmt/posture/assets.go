@@ -112,11 +112,11 @@ func (sn *snapshot) asset(s *assetState) Asset {
 // Step is a machine on an attack path, and how the attacker gets there.
 type Step struct {
 	AssetRef
-	How           string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
-	Port          uint16        `json:"port,omitempty"`
-	Vulnerability *vulnmgmt.Row `json:"weakness,omitempty"`
-	Others        int           `json:"others,omitempty" doc:"further weaknesses by which the machine can be taken"`
-	Paths         int           `json:"paths" doc:"how many go through it"`
+	How                  string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
+	Port                 uint16        `json:"port,omitempty"`
+	Vulnerability        *vulnmgmt.Row `json:"weakness,omitempty"`
+	OtherVulnerabilities int           `json:"others,omitempty" doc:"further weaknesses by which the machine can be taken"`
+	Paths                int           `json:"paths" doc:"how many go through it"`
 }
 
 // Graph holds the attack paths to important assets.
@@ -126,9 +126,9 @@ type Graph struct {
 	Paths     [][]Step `json:"paths" doc:"to each a shortest; the first 100, by how many paths their first machine opens"`
 	Total     int      `json:"total"`
 	Important int      `json:"important"`
-	// Unsurveyed counts the assets without a recent vulnerability scan. There may be unknown paths through them.
-	Unsurveyed int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: there may be paths through them"`
-	At         time.Time `json:"at"`
+	// Unscanned counts the assets without a recent vulnerability scan. There may be unknown paths through them.
+	Unscanned int       `json:"unsurveyed" doc:"assets at which nobody has lately looked: there may be paths through them"`
+	At        time.Time `json:"at"`
 }
 
 const pathsMax = 100
@@ -140,11 +140,11 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 		return Graph{}, err
 	}
 	g := Graph{
-		Paths:      [][]Step{},
-		Total:      len(snap.paths),
-		Important:  snap.count(risk.Important),
-		Unsurveyed: len(snap.assets) - snap.count(risk.Scanned),
-		At:         snap.at,
+		Paths:     [][]Step{},
+		Total:     len(snap.paths),
+		Important: snap.count(risk.Important),
+		Unscanned: len(snap.assets) - snap.count(risk.Scanned),
+		At:        snap.at,
 	}
 	pathsThrough := map[*assetState]int{}
 	for _, path := range snap.paths {
@@ -164,7 +164,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 			for vulnerability := range snap.vulnerabilities(h.assetState) {
 				if vulnerability.ID() == h.Opening {
 					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
-					steps[i].Others = len(h.openings) - 1
+					steps[i].OtherVulnerabilities = len(h.openings) - 1
 				}
 			}
 		}

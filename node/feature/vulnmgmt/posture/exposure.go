@@ -32,9 +32,9 @@ type Exposure struct {
 	Now     Hour      `json:"now"`
 	// Hours holds the hourly counts since the first asset was affected, covering at least one day and at most seven.
 	Hours []Hour `json:"hours" doc:"since the first asset was concerned: from one day to seven"`
-	// Unsurveyed counts the assets without a recent vulnerability scan, which may be affected too.
-	Unsurveyed int  `json:"unsurveyed" doc:"assets at which nobody has lately looked: they may be exposed too"`
-	Partial    bool `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
+	// Unscanned counts the assets without a recent vulnerability scan, which may be affected too.
+	Unscanned int  `json:"unsurveyed" doc:"assets at which nobody has lately looked: they may be exposed too"`
+	Partial   bool `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
 }
 
 // Exposed is an asset that has one of the vulnerabilities, or was attacked through one.
@@ -66,11 +66,11 @@ const exposedMax = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// subject holds vulnerability numbers, and the rules and indicators that detect attacks on them.
-type subject struct{ numbers, signatures []string }
+// exposureTarget holds vulnerability numbers, and the rules and indicators that detect attacks on them.
+type exposureTarget struct{ numbers, signatures []string }
 
 // subjectOf collects the vulnerability numbers and signatures that q refers to, each sorted.
-func (svc *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
+func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, err error) {
 	texts := []string{q.Text}
 	found := q.Package == ""
 	if q.Warning != "" {
@@ -111,9 +111,9 @@ func containsAny(sorted []string, texts ...string) bool {
 	})
 }
 
-func (s subject) matchesAlert(g *triage.Group) bool {
-	return containsAny(s.signatures, g.Rule, g.Indicator, g.Source, g.Target) ||
-		containsAny(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
+func (t exposureTarget) matchesAlert(g *triage.Group) bool {
+	return containsAny(t.signatures, g.Rule, g.Indicator, g.Source, g.Target) ||
+		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, 8)...)
 }
 
 // Exposure matches vulnerabilities against the assets of a scope.
@@ -159,7 +159,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	}
 	out.Total = len(timelines)
 	out.Now = countAt(timelines, snap.at)
-	out.Unsurveyed = len(snap.assets) - snap.count(risk.Scanned)
+	out.Unscanned = len(snap.assets) - snap.count(risk.Scanned)
 	out.Partial = snap.partial
 	out.Hours = append(out.Hours, out.Now)
 	return out, nil
@@ -167,7 +167,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 
 // timeline returns an asset's Timeline and its most urgent matching vulnerability. Times are capped at the snapshot's
 // time, in case the clock of a site below is ahead.
-func (sn *snapshot) timeline(s *assetState, target subject) (times Timeline, worst vulnmgmt.Ranked) {
+func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeline, worst vulnmgmt.Ranked) {
 	for w := range sn.vulnerabilities(s) {
 		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
 			continue

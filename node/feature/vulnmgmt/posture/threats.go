@@ -95,5 +95,5 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 // isPotentialThreat reports whether an asset has a vulnerability that is known to be exploited, and no alert for it.
 func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
 	return w.Exploited && w.State.Exists() &&
-		!slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signatures}.matchesAlert)
+		!slices.ContainsFunc(s.alerts, exposureTarget{[]string{w.Number}, signatures}.matchesAlert)
 }

@@ -214,7 +214,7 @@ func (te Text) Paths(g posture.Graph) string {
 	}
 	return te.render(t) +
 		te.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important,
-			g.Unsurveyed)
+			g.Unscanned)
 }
 
 // Exposure formats the assets that a warning affects.
@@ -229,7 +229,7 @@ func (te Text) Exposure(e posture.Exposure) string {
 	}
 	return te.render(t) + te.Sprintf("%s: %d exposed, %d attacked, %d fallen, %d mended; assets not surveyed: %d\n",
 		terminal.Cut(joinWords(e.Numbers...), 70), e.Now.Vulnerable, e.Now.Attacked, e.Now.Compromised, e.Now.Fixed,
-		e.Unsurveyed)
+		e.Unscanned)
 }
 
 // Entries formats the manually recorded risks.
