@@ -131,6 +131,7 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 			description,
 			strconv.Itoa(r.Value),
 			strconv.Itoa(r.Threat),
+			// Weakness is the severity of the vulnerability.
 			strconv.Itoa(r.Weakness),
 			fmt.Sprint(r.Risk.Value, " ", gradesZH[r.Risk.Grade-1]),
 		})

@@ -162,6 +162,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 		for i, h := range path {
 			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: pathsThrough[h.assetState]}
 			for vulnerability := range snap.vulnerabilities(h.assetState) {
+				// Opening is the ID of the vulnerability through which the attacker enters this machine.
 				if vulnerability.ID() == h.Opening {
 					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
 					steps[i].OtherVulnerabilities = len(h.openings) - 1

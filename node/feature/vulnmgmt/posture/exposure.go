@@ -90,6 +90,7 @@ func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, e
 		if p.Name == q.Package || q.Warning != "" && p.Warning == q.Warning {
 			found = true
 			s.signatures = slices.Concat(s.signatures, p.Rules, p.Indicators)
+			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
 				s.numbers = append(s.numbers, f.ID)
 			}
@@ -153,6 +154,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 			out.Assets = append(out.Assets, e)
 		}
 	}
+	// Count hourly from when the first asset was affected, but no further back than alertWindow.
 	for at := snap.at.Add(-min(snap.at.Sub(began),
 		alertWindow)).Truncate(time.Hour); at.Before(snap.at) && len(timelines) > 0; at = at.Add(time.Hour) {
 		out.Hours = append(out.Hours, countAt(timelines, at))
@@ -177,6 +179,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 		if fixed.After(times.Fixed) {
 			times.Fixed = earlier(fixed, sn.at)
 		}
+		// Prefer a vulnerability that still exists, and among those the highest priority.
 		if worst.EnrichedDefinition == nil ||
 			w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
 			worst = w

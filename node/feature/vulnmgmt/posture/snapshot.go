@@ -213,6 +213,8 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		Scope:  triage.Scope(snap.scope),
 		From:   snap.at.Add(-alertWindow),
 		Levels: []string{"1", "2", "3"},
+		// The levels above are critical to medium. These states select the groups that are open, being handled or
+		// resolved.
 		States: []string{"open", "taken", "handed", "done"},
 		Limit:  groupsMax,
 	})
@@ -228,6 +230,7 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 			attacker != nil && attacker == source && sourceIsCompromised(g) {
 			s = attacker
 		}
+		// Skip alerts about no known asset, and those that do not describe an attack.
 		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
 			continue
 		}
@@ -291,9 +294,11 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 		}
 		sn.paths = append(sn.paths, path)
 	}
+	// A census counts the site's assets by their combination of marks.
 	census := risk.Census{}
 	for _, s := range assets {
 		census[s.marks]++
+		// Weakness is the grade of the asset's vulnerability, and 0 if none is known.
 		if f := s.factors(); f.Weakness > 0 {
 			s.rating = f.Rate()
 		}
