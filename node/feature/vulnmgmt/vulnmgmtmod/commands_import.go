@@ -203,11 +203,11 @@ func printVulnerabilities(
 		statuses[string(f.Status)]++
 	}
 	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
-	for i, w := range vulns {
-		severities[w.Severity.String()]++
+	for i, vulnerability := range vulns {
+		severities[vulnerability.Severity.String()]++
 		if all || i < 20 {
-			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80),
-				strings.Join(w.Tools, ","), risktext.Text{Env: e}.Reasons(w.Reasons))
+			t.Row(vulnerability.Priority, command.Endpoint(vulnerability.Host, vulnerability.Port), vulnerability.ID, terminal.Cut(terminal.Clean(vulnerability.Title), 80),
+				strings.Join(vulnerability.Tools, ","), risktext.Text{Env: e}.Reasons(vulnerability.Reasons))
 		}
 	}
 	e.Printf("findings: %s\nweaknesses: %s\n", threatintelmod.CountsByName(e, statuses),

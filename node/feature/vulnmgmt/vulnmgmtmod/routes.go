@@ -121,11 +121,11 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "Send vulnerabilities to the unit that owns their host",
 	},
 		func(ctx context.Context, in *api.Body[vulnmgmt.TicketRequest]) (cases.Row, error) {
-			who, err := engine.Caller(ctx)
+			caller, err := engine.Caller(ctx)
 			if err != nil {
 				return cases.Row{}, err
 			}
-			return vulns.CreateTicket(ctx, who, in.Body)
+			return vulns.CreateTicket(ctx, caller, in.Body)
 		})
 	type verdict struct {
 		ID   string `path:"id" maxLength:"64"`
@@ -138,11 +138,11 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "Accept a vulnerability, call it false or fixed, or take that back",
 	},
 		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
-			who, err := engine.Caller(ctx)
+			caller, err := engine.Caller(ctx)
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
-			return vulns.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
+			return vulns.Decide(ctx, cmp.Or(caller.Full, caller.Name), in.ID, in.Body)
 		})
 	handleRisk(r, api.Operation{
 		Method:  "POST",
