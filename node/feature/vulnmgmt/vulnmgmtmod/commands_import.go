@@ -99,6 +99,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 				return err
 			}
 			file.Count, findings = len(file.Findings), append(findings, file.Findings...)
+			// A report of which nothing could be read is dropped. A retest also needs a complete report, because the
+			// absence of a finding must be trustworthy.
 			if err = file.Usable(); err != nil && file.Count == 0 {
 				file.Report = nil
 			} else if err == nil && *retest {
@@ -183,6 +185,7 @@ func tableLines(e command.Env, s *table.Summary) string {
 	return lines
 }
 
+// lines returns the summary of one report for the terminal.
 func (f scanFile) lines(e command.Env, all bool) string {
 	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
 		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count,
@@ -258,6 +261,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 		return err
 	}
 	var errs []error
+	// The output is a list whose rows are the printed objects themselves.
 	f.Rows("")
 	progress := f.Env.Progress()
 	for i, name := range f.Args {

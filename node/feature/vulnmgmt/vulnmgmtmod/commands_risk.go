@@ -56,6 +56,7 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 						return RiskReport(ctx, c, filter, format)
 					})
 				}
+				// Rows names the member of the JSON output that holds the list.
 				f.Rows("rows")
 				list, err := RiskAssets(ctx, c, filter)
 				return command.Present(f, list, err, risktext.For(f).Assets)

@@ -69,6 +69,7 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "A vulnerability, and what each tool says of it",
 	},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
+			// The scanners' raw output is included only for callers with the right to see raw data.
 			return vulns.Show(in.ID, api.CallerOf(ctx).HasRight(user.RightRaw))
 		})
 	handleRisk(r, api.Operation{
@@ -220,9 +221,11 @@ func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	},
 		func(ctx context.Context, in *scoped) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
 	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/exposure",
-		ID:      "exposure",
+		Method: "GET",
+		Path:   RouteRisk + "/exposure",
+		ID:     "exposure",
+		// The result shows which assets have the vulnerabilities named in a warning, and which were attacked or
+		// compromised.
 		Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
 	},
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
