@@ -129,14 +129,14 @@ func InstallCatalogs(t testing.TB, svc *vulnmgmt.Service, bodies ...string) {
 }
 
 // Scan returns a full scan of a host that finds high-severity vulnerabilities with the given IDs on port 443.
-func Scan(tool, host string, numbers ...string) vuln.Survey {
+func Scan(tool, host string, ids ...string) vuln.Survey {
 	s := vuln.Survey{Source: tool, Covered: []vuln.Host{{Address: host}}}
-	for _, number := range numbers {
+	for _, id := range ids {
 		s.Findings = append(s.Findings, vuln.Finding{
 			Host:     s.Covered[0],
 			Port:     443,
-			Title:    number,
-			IDs:      []string{number},
+			Title:    id,
+			IDs:      []string{id},
 			Severity: vuln.High,
 		})
 	}
