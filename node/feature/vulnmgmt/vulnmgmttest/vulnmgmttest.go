@@ -37,7 +37,7 @@ const (
 	Printer  = "10.1.9.3"
 )
 
-// Log4Shell is a warning's package.
+// Log4Shell is a catalog policy that describes the vulnerability of one warning.
 const Log4Shell = `{"title":"Log4Shell","rules":["9001"],"flaws":[{"id":"CVE-2021-44228","alias":"CNNVD-202112-799","title_zh":"Log4j 远程执行代码",
 "severity":"critical","exploited":true,"affects":[{"product":"log4j","from":"2.0","before":"2.15.0"}]}]}`
 
@@ -97,6 +97,7 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	}
 }
 
+// noArchive is an archive journal that has no records.
 type noArchive struct{ archive.Journal }
 
 func (noArchive) Read(_ context.Context, from uint64, _ func(uint64, []byte) bool) (uint64, error) {
