@@ -103,10 +103,10 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		}
 		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: spec.kind, Since: now, Evidence: evidence()})
 		alerted = true
-		if spec.kind == checks.Down && len(mo.Entry.From) > 1 {
+		if spec.kind == checks.Down && len(mo.Entry.ProbeFrom) > 1 {
 			spec.kind = kindDownHere
 		}
-		mo.w.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
+		mo.watcher.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
 	}
 	// Keep the newest maxEpisodes episodes, and any that are still open.
 	n := 0
@@ -163,7 +163,7 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 	down := map[Key]bool{}
 	for key, e := range policies.entries {
-		if key.Owner != s.Site || len(e.From) < 2 || e.Paused {
+		if key.Owner != s.Site || len(e.ProbeFrom) < 2 || e.Paused {
 			continue
 		}
 		probes := s.probeSites(key, e, now)

@@ -142,7 +142,7 @@ func TestUnreadAttachmentsAreListed(t *testing.T) {
 	s := watching(t, Entry{URL: p.url})
 	for range 2 {
 		s.expect("unread files", "", (*monitor).checkSurroundings)
-		if row, err := s.Website(Key{ID: portalID}); err != nil || row.Unread != len(why) {
+		if row, err := s.Website(Key{ID: portalID}); err != nil || row.UnreadAttachments != len(why) {
 			t.Fatalf("%v, %v", s.post.Unread, err)
 		}
 		for link, want := range why {

@@ -46,7 +46,7 @@ func (mo *monitor) saveEvidence(signs []webpage.Sign, previous *webpage.Outline,
 	const sourceMax, maxPerDay = 256 << 10, 10
 	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
 	if len(mo.evidenceTimes) >= maxPerDay { // a flapping page must not fill the store
-		mo.w.reportError(mo.key, fmt.Errorf("evidence is saved at most %d times a day", maxPerDay))
+		mo.watcher.reportError(mo.key, fmt.Errorf("evidence is saved at most %d times a day", maxPerDay))
 		return ""
 	}
 	e := Evidence{URL: mo.Entry.URL, At: time.Now(), Signs: signs}
@@ -63,10 +63,10 @@ func (mo *monitor) saveEvidence(signs []webpage.Sign, previous *webpage.Outline,
 		}
 	}
 	var err error
-	e.Before, _, err = mo.w.screenshots.Get(mo.w.Site, mo.key.String())
+	e.Before, _, err = mo.watcher.screenshots.Get(mo.watcher.Site, mo.key.String())
 	id := docstore.NewID()
-	if err = errors.Join(err, mo.w.evidence.Put(id, e)); err != nil {
-		mo.w.reportError(mo.key, err)
+	if err = errors.Join(err, mo.watcher.evidence.Put(id, e)); err != nil {
+		mo.watcher.reportError(mo.key, err)
 		return ""
 	}
 	mo.evidenceTimes = append(mo.evidenceTimes, e.At)
@@ -95,14 +95,14 @@ func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 		if episode.Evidence == "" || !episode.Until.IsZero() {
 			continue
 		}
-		if e, lookupErr := mo.w.Evidence(mo.w.Site, episode.Evidence); lookupErr == nil && e.After == nil {
+		if e, lookupErr := mo.watcher.Evidence(mo.watcher.Site, episode.Evidence); lookupErr == nil && e.After == nil {
 			e.After = v.Screenshot
 			e.Change.Picture = webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
-			err = errors.Join(err, mo.w.evidence.Put(episode.Evidence, e))
+			err = errors.Join(err, mo.watcher.evidence.Put(episode.Evidence, e))
 		}
 	}
 	if v.Outline != nil && !mo.has(webpage.Defaced) {
-		err = errors.Join(err, mo.w.screenshots.Put(mo.key.String(), v.Screenshot))
+		err = errors.Join(err, mo.watcher.screenshots.Put(mo.key.String(), v.Screenshot))
 	}
 	return err
 }

@@ -33,13 +33,13 @@ type baselines struct {
 	Around       webpage.Baseline      `json:"around"`
 	Browser      webpage.Baseline      `json:"browser"`
 	Surroundings checks.Surroundings   `json:"surroundings"`
-	Whereabouts  checks.KnownAddresses `json:"whereabouts"`
+	Addresses    checks.KnownAddresses `json:"whereabouts"`
 }
 
 // monitor is this node's monitoring state for one website.
 type monitor struct {
 	Sighting
-	w         *Watcher
+	watcher   *Watcher
 	key       Key
 	policies  *policySet
 	baselines *baselines // set only during a job
@@ -54,7 +54,7 @@ type monitor struct {
 func (w *Watcher) newMonitor(key Key) *monitor {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return &monitor{Sighting: *cmp.Or(w.seen[key][w.Site], &Sighting{}), w: w, key: key, urgent: map[CheckType]bool{}}
+	return &monitor{Sighting: *cmp.Or(w.sightingCache[key][w.Site], &Sighting{}), watcher: w, key: key, urgent: map[CheckType]bool{}}
 }
 
 // applyPolicies updates the monitor's entry from the policies in force.
@@ -64,7 +64,7 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	}
 	e := *policies.entries[mo.key]
 	mo.policies = policies
-	e.document = ""
+	e.policyName = ""
 	if reflect.DeepEqual(e, mo.Entry) {
 		return
 	}
@@ -73,8 +73,8 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	if e.URL != mo.Entry.URL {
 		mo.Sighting = Sighting{}
 		mo.digest = 0
-	} else if mo.markUrgent(); e.Asked != mo.Entry.Asked {
-		mo.NextCheckup = time.Time{}
+	} else if mo.markUrgent(); e.RecheckCount != mo.Entry.RecheckCount {
+		mo.NextScan = time.Time{}
 		mo.scanConsideredAt = time.Time{}
 	}
 	mo.Entry = e
@@ -90,16 +90,16 @@ func (mo *monitor) markUrgent() {
 func (mo *monitor) checker() checks.Checker {
 	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
-		Client:  fetch.Client{Network: &mo.w.Network, Site: site, Inside: mo.Entry.Inside},
+		Client:  fetch.Client{Network: &mo.watcher.Network, Site: site, Inside: mo.Entry.Inside},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
-		Listed:  mo.w.Listed,
-		Parsers: mo.w.Parsers,
+		Listed:  mo.watcher.Listed,
+		Parsers: mo.watcher.Parsers,
 	}
 }
 
 // runJob loads the baselines, runs a job, and stores any changes.
 func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Context) error) error {
-	base, _, errRead := mo.w.baselineStore.Get(mo.w.Site, mo.key.String())
+	base, _, errRead := mo.watcher.baselineStore.Get(mo.watcher.Site, mo.key.String())
 	if base.URL != mo.Entry.URL {
 		base = baselines{URL: mo.Entry.URL}
 	}
@@ -112,12 +112,12 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 		return ctx.Err()
 	}
 	if after, _ := json.Marshal(base); errRead == nil && !slices.Equal(before, after) {
-		err = errors.Join(err, mo.w.baselineStore.Put(mo.key.String(), base))
+		err = errors.Join(err, mo.watcher.baselineStore.Put(mo.key.String(), base))
 	}
 	if time.Since(mo.publishedAt) >= republishInterval {
-		mo.publishedAt, err = time.Now(), errors.Join(err, mo.w.sightings.Put(mo.key.String(), mo.Sighting))
+		mo.publishedAt, err = time.Now(), errors.Join(err, mo.watcher.sightings.Put(mo.key.String(), mo.Sighting))
 	}
-	mo.w.setSighting(mo.key, mo.w.Site, new(mo.Sighting))
+	mo.watcher.setSighting(mo.key, mo.watcher.Site, new(mo.Sighting))
 	return err
 }
 
@@ -148,7 +148,7 @@ func dueImmediately() time.Time { return time.Time{}.Add(1) }
 // round runs the basic check, which uses plain HTTP and DNS.
 func (mo *monitor) round(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
-		mo.w.Late.Add(1)
+		mo.watcher.Late.Add(1)
 	}
 	mo.At = time.Now()
 	mo.urgent[checkPage] = false
@@ -161,12 +161,12 @@ func (mo *monitor) round(ctx context.Context) error {
 	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // a single failure is not an outage
 		select {
 		case <-ctx.Done():
-		case <-time.After(mo.w.retryDelay):
+		case <-time.After(mo.watcher.retryDelay):
 			response = check.Get(ctx)
 		}
 	}
 	v := check.Read(ctx, response)
-	addresses := &mo.baselines.Whereabouts
+	addresses := &mo.baselines.Addresses
 	original := v
 	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
 	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
@@ -193,9 +193,9 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	mo.updateFindings(checkReach, append(signs, checks.Reach(response, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
-	mo.w.Rounds.Add(1)
+	mo.watcher.Rounds.Add(1)
 	if mo.has(checks.Down) {
-		mo.w.Failed.Add(1)
+		mo.watcher.Failed.Add(1)
 	}
 	if response.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
 		// The low bit is set because 0 means that no page was received.
@@ -260,12 +260,12 @@ func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration)
 }
 
 func (mo *monitor) surroundingsDue(time.Time) time.Time {
-	return mo.passDue(checkSurroundingsType, mo.Around, time.Hour)
+	return mo.passDue(checkSurroundingsType, mo.SurroundingsPass, time.Hour)
 }
 
 // checkSurroundings checks the page for cloaking, and checks its files and links.
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
-	mo.Around = Pass{At: time.Now(), Digest: mo.digest}
+	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.digest}
 	mo.urgent[checkSurroundingsType] = false
 	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
 	defer stop()
@@ -283,7 +283,7 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	v.Signs = slices.Concat(v.Signs, check.Files(ctx, usual.Page, known), check.Links(ctx, usual.Page, known))
 	complete := ctx.Err() == nil
 	v.Signs = append(v.Signs, check.Attachments(attachmentCtx, known)...)
-	mo.noteUnread(known)
+	mo.recordUnreadAttachments(known)
 	// The page's files have changed, so schedule the browser check as if the page had.
 	if mo.baselines.Around.Seen && filesDigest != known.Digest {
 		mo.Browser.Digest = 0
@@ -294,9 +294,9 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	return nil
 }
 
-// noteUnread records the unread attachments in the sighting. While some are still queued, the next pass is scheduled as
+// recordUnreadAttachments records the unread attachments in the sighting. While some are still queued, the next pass is scheduled as
 // if the page had changed.
-func (mo *monitor) noteUnread(known *checks.Surroundings) {
+func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 	const shown = 20
 	all := known.Unread()
 	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
@@ -305,7 +305,7 @@ func (mo *monitor) noteUnread(known *checks.Surroundings) {
 		mo.publishedAt = time.Time{}
 	}
 	if known.Waiting() {
-		mo.Around.Digest = 0
+		mo.SurroundingsPass.Digest = 0
 	}
 }
 
@@ -323,7 +323,7 @@ func (mo *monitor) render(ctx context.Context) error {
 	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
 	mo.urgent[checkBrowser] = false
 	check := mo.checker()
-	check.Browser = mo.w.Browser()
+	check.Browser = mo.watcher.Browser()
 	v, err := check.Render(ctx)
 	if err != nil {
 		mo.Browser.Error = webpage.Clip(err.Error())
@@ -355,19 +355,19 @@ func (mo *monitor) scanDue(time.Time) time.Time {
 // heightened protection), and only under a recorded authorisation.
 func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	now, period := time.Now(), 7*day
-	if mo.w.KeyPeriod() {
+	if mo.watcher.KeyPeriod() {
 		period = day
 	}
 	mo.scanConsideredAt = now
-	// NextCheckup is set only after a scan, so Checkups is not empty. The second test applies a period that has become
+	// NextScan is set only after a scan, so Scans is not empty. The second test applies a period that has become
 	// shorter since.
-	if now.Before(mo.NextCheckup) && now.Sub(mo.Checkups[0].At).Abs() < period {
+	if now.Before(mo.NextScan) && now.Sub(mo.Scans[0].At).Abs() < period {
 		return nil
 	}
 	client := mo.checker().Client
-	permit, err := mo.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
-		if _, addrErr := mo.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
+		if _, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
 			now); errors.Is(addrErr, scanpermit.ErrExcluded) {
 			err = addrErr
 		}
@@ -376,18 +376,18 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		err = errors.New("the name resolves to somebody else's server")
 	}
 	if err != nil {
-		mo.Forbidden = err.Error()
+		mo.ScanBlockedReason = err.Error()
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
 	// The last argument is the pause between requests, which keeps to the authorised rate.
 	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
-		max(mo.w.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
+		max(mo.watcher.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
 	result.Permit = permit.Reference
-	mo.Checkups = append([]vulnscan.Result{result}, mo.Checkups[:min(len(mo.Checkups), 1)]...)
-	mo.NextCheckup = now.Add(period)
-	mo.Forbidden = ""
+	mo.Scans = append([]vulnscan.Result{result}, mo.Scans[:min(len(mo.Scans), 1)]...)
+	mo.NextScan = now.Add(period)
+	mo.ScanBlockedReason = ""
 	mo.publishedAt = time.Time{}
 	var severe []webpage.Sign
 	for _, w := range result.Vulnerabilities {
@@ -397,11 +397,11 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		}
 	}
 	if result.Error != "" {
-		mo.NextCheckup = now.Add(day)
+		mo.NextScan = now.Add(day)
 		if len(severe) == 0 {
 			return nil
 		}
 	}
 	mo.updateFindings(checkVulnerabilities, severe, nil)
-	return mo.w.Survey(context.WithoutCancel(ctx), survey)
+	return mo.watcher.Survey(context.WithoutCancel(ctx), survey)
 }

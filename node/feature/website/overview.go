@@ -18,22 +18,22 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Reach is a website's reachability.
-type Reach string
+// Reachability is a website's reachability.
+type Reachability string
 
 // Values of Reach.
 const (
-	Up      Reach = "up"
-	Partly  Reach = "partly" // reachable from some probe sites
-	Down    Reach = "down"
-	Unknown Reach = "unknown" // no recent check
-	Paused  Reach = "paused"
+	Up      Reachability = "up"
+	Partly  Reachability = "partly" // reachable from some probe sites
+	Down    Reachability = "down"
+	Unknown Reachability = "unknown" // no recent check
+	Paused  Reachability = "paused"
 )
 
 // ProbeSite is a site that checks a website, with its result.
 type ProbeSite struct {
 	Site     identity.Site `json:"site"`
-	Reach    Reach         `json:"reach" enum:"up,down,unknown"`
+	Reach    Reachability  `json:"reach" enum:"up,down,unknown"`
 	Sighting *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
 }
 
@@ -41,19 +41,19 @@ type ProbeSite struct {
 type Row struct {
 	Entry
 	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
-	Reach Reach         `json:"reach" enum:"up,partly,down,unknown,paused"`
+	Reach Reachability  `json:"reach" enum:"up,partly,down,unknown,paused"`
 	// Problems lists the kinds of finding other than an outage, most severe first.
-	Problems []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
-	Unread   int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
+	Problems          []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
+	UnreadAttachments int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
 	// Level is that of the most severe problem or outage, from 1 (critical) to 4, or 0 if there is none.
 	Level int `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
 	// ResponseTime is that of the slowest probe site that reaches the website.
-	ResponseTime time.Duration `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
-	Until        time.Time     `json:"certificate_until,omitzero"`
-	Hours        Series        `json:"hours"`
-	Rounds       int           `json:"rounds" doc:"in 30 days"`
-	Failed       int           `json:"failed"`
-	ProbeSites   []ProbeSite   `json:"vantages"`
+	ResponseTime      time.Duration `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
+	CertificateExpiry time.Time     `json:"certificate_until,omitzero"`
+	Hours             Series        `json:"hours"`
+	Rounds            int           `json:"rounds" doc:"in 30 days"`
+	Failed            int           `json:"failed"`
+	ProbeSites        []ProbeSite   `json:"vantages"`
 }
 
 // AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
@@ -80,13 +80,13 @@ type Filter struct {
 
 // Overview lists the websites of a scope, those with problems first. Its counts cover the whole scope.
 type Overview struct {
-	All      int           `json:"all"`
-	Reach    map[Reach]int `json:"reach"`
-	Unsafe   int           `json:"unsafe"`
-	Rounds   int           `json:"rounds" doc:"in 30 days"`
-	Failed   int           `json:"failed"`
-	Matching int           `json:"matching"`
-	Rows     []Row         `json:"rows"`
+	All          int                  `json:"all"`
+	Reach        map[Reachability]int `json:"reach"`
+	WithProblems int                  `json:"unsafe"`
+	Rounds       int                  `json:"rounds" doc:"in 30 days"`
+	Failed       int                  `json:"failed"`
+	Matching     int                  `json:"matching"`
+	Rows         []Row                `json:"rows"`
 }
 
 // indexSighting caches a sighting, one probe site's view of a website, from the observation store. A sighting from a
@@ -97,7 +97,7 @@ func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	s := &it.Value
 	if it.Deleted {
 		s = nil
-	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) ||
+	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.ProbeFrom, it.Origin) ||
 		len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
 		w.reportError(key, fmt.Errorf("%s sent an invalid monitoring result", it.Origin))
 		return
@@ -108,15 +108,15 @@ func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.seen[key] == nil {
-		w.seen[key] = map[identity.Site]*Sighting{}
+	if w.sightingCache[key] == nil {
+		w.sightingCache[key] = map[identity.Site]*Sighting{}
 	}
-	w.seen[key][from] = s
+	w.sightingCache[key][from] = s
 	if s == nil {
-		delete(w.seen[key], from)
+		delete(w.sightingCache[key], from)
 	}
-	if len(w.seen[key]) == 0 {
-		delete(w.seen, key)
+	if len(w.sightingCache[key]) == 0 {
+		delete(w.sightingCache, key)
 	}
 }
 
@@ -126,7 +126,7 @@ func (w *Watcher) entries() map[Key]*Entry {
 	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for key, from := range w.seen {
+	for key, from := range w.sightingCache {
 		var newest time.Time
 		for site, s := range from {
 			if w.Tree.Above(w.Site, key.Owner) && w.Tree.Contains(key.Owner, site) && s.At.After(newest) {
@@ -143,8 +143,8 @@ func (w *Watcher) entries() map[Key]*Entry {
 func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, site := range e.From {
-		v := ProbeSite{Site: site, Reach: Unknown, Sighting: w.seen[key][site]}
+	for _, site := range e.ProbeFrom {
+		v := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
 		switch s := v.Sighting; {
 		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
 			continue
@@ -164,8 +164,8 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 
 // reachOf combines the results of the probe sites that have checked recently. A website is not Down while a probe site
 // has yet to report.
-func reachOf(probes []ProbeSite) Reach {
-	some := func(r Reach) bool {
+func reachOf(probes []ProbeSite) Reachability {
+	some := func(r Reachability) bool {
 		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
 	switch {
@@ -199,9 +199,9 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 		if v.Reach == Up {
 			r.ResponseTime = max(r.ResponseTime, s.Phases.Total())
 		}
-		r.Unread = max(r.Unread, s.UnreadCount)
+		r.UnreadAttachments = max(r.UnreadAttachments, s.UnreadCount)
 		if s.Certificate != nil {
-			r.Until = s.Certificate.Until
+			r.CertificateExpiry = s.Certificate.Until
 		}
 		for _, f := range s.Findings {
 			found[f.Kind] = true
@@ -210,7 +210,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	r.Reach = reachOf(r.ProbeSites)
 	if e.Paused {
 		r.Reach = Paused
-	} else if r.Reach == Down && len(r.ProbeSites) < len(e.From) {
+	} else if r.Reach == Down && len(r.ProbeSites) < len(e.ProbeFrom) {
 		r.Reach = Partly // as far as this site knows
 	}
 	found[checks.Down] = r.Reach == Down
@@ -249,19 +249,19 @@ func (w *Watcher) Website(key Key) (Row, error) {
 
 // Overview lists the websites that are monitored here or below.
 func (w *Watcher) Overview(f Filter) Overview {
-	overview := Overview{Reach: map[Reach]int{}, Rows: []Row{}}
+	overview := Overview{Reach: map[Reachability]int{}, Rows: []Row{}}
 	now := time.Now()
 	scope := cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
 		r := w.row(key, e, now)
 		if len(r.ProbeSites) == 0 ||
 			key.Owner != scope &&
-				!slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
+				!slices.ContainsFunc(e.ProbeFrom, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
 			continue
 		}
 		overview.Reach[r.Reach]++
 		overview.All = overview.All + 1
-		overview.Unsafe = overview.Unsafe + min(len(r.Problems), 1)
+		overview.WithProblems = overview.WithProblems + min(len(r.Problems), 1)
 		overview.Rounds = overview.Rounds + r.Rounds
 		overview.Failed = overview.Failed + r.Failed
 		if f.matches(r) {

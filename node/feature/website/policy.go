@@ -37,11 +37,11 @@ type Entry struct {
 	Name string `json:"name,omitempty"`
 	// Unit is the organisation that is responsible for the website.
 	Unit string `json:"unit,omitempty" doc:"who answers for it"`
-	// From lists the probe sites. It defaults to the site that registered the website.
-	From []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
-	// Every is the number of seconds between checks; the default is 300.
-	Every  int    `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
-	Expect string `json:"expect,omitempty" doc:"words that the page must show"`
+	// ProbeFrom lists the probe sites. It defaults to the site that registered the website.
+	ProbeFrom []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
+	// IntervalSeconds is the number of seconds between checks; the default is 300.
+	IntervalSeconds int    `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
+	Expect          string `json:"expect,omitempty" doc:"words that the page must show"`
 	// Addresses lists the networks that the name may resolve to. If it is empty, they are learned.
 	Addresses []string `json:"addresses,omitempty" doc:"networks to which its name may lead; none: they are learnt"`
 	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
@@ -50,14 +50,16 @@ type Entry struct {
 	Inside  bool     `json:"inside,omitempty" doc:"it lies in an inner network"`
 	Paused  bool     `json:"paused,omitempty"`
 
-	// Asked counts the requests for an immediate recheck. A change makes the probe sites run all checks.
-	Asked    int      `json:"asked,omitempty" doc:"counts the calls to look at once"`
-	Accepted []string `json:"accepted,omitempty" doc:"the findings that a person has last called harmless"`
+	// RecheckCount counts the requests for an immediate recheck. A change makes the probe sites run all checks.
+	RecheckCount int      `json:"asked,omitempty" doc:"counts the calls to look at once"`
+	Accepted     []string `json:"accepted,omitempty" doc:"the findings that a person has last called harmless"`
 
-	document string // name of the policy that contains the entry
+	policyName string // name of the policy that contains the entry
 }
 
-func (e Entry) interval() time.Duration { return time.Duration(cmp.Or(e.Every, 300)) * time.Second }
+func (e Entry) interval() time.Duration {
+	return time.Duration(cmp.Or(e.IntervalSeconds, 300)) * time.Second
+}
 
 func (e Entry) networks() (list []netip.Prefix, err error) {
 	for _, text := range e.Addresses {
@@ -79,15 +81,15 @@ func (e Entry) check() error {
 	switch texts := e.Name + e.Unit + e.Expect; {
 	case !idPattern.MatchString(e.ID):
 		return errors.New("an id is up to 64 letters, digits, dots and dashes")
-	case e.Every != 0 && (e.Every < 10 || e.Every > 86400):
+	case e.IntervalSeconds != 0 && (e.IntervalSeconds < 10 || e.IntervalSeconds > 86400):
 		return errors.New("every must be from 10 to 86400 seconds")
 	case max(len(e.Name), len(e.Unit), len(e.Expect)) > 200 || strings.ContainsFunc(texts, unicode.IsControl):
 		return errors.New("name, unit and expect are one line of at most 200 bytes")
-	case len(e.From) > 8 || len(e.Resolvers) > 4 || max(len(e.Addresses), len(e.Trusted)) > 64:
+	case len(e.ProbeFrom) > 8 || len(e.Resolvers) > 4 || max(len(e.Addresses), len(e.Trusted)) > 64:
 		return errors.New("it can have at most 8 probe sites, 4 resolvers, 64 addresses and 64 trusted domains")
 	}
-	for i, site := range e.From {
-		if _, err := identity.ParseSite(string(site)); err != nil || slices.Index(e.From, site) < i {
+	for i, site := range e.ProbeFrom {
+		if _, err := identity.ParseSite(string(site)); err != nil || slices.Index(e.ProbeFrom, site) < i {
 			return fmt.Errorf("%.20q is not the code of a site, or is named twice", site)
 		}
 	}
@@ -196,9 +198,9 @@ func (s *policySet) add(doc policy.Document) error {
 			return fmt.Errorf("%s has entered the website %s twice", issuer, e.ID)
 		}
 		s.entries[key] = &e
-		e.document = doc.Name
-		if len(e.From) == 0 {
-			e.From = []identity.Site{issuer}
+		e.policyName = doc.Name
+		if len(e.ProbeFrom) == 0 {
+			e.ProbeFrom = []identity.Site{issuer}
 		}
 	}
 	lexicon := s.lexicon().With(d.Lexicon)

@@ -30,13 +30,13 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	if err != nil {
 		return err
 	}
-	name := w.documentOf(entries[0].ID)
+	name := w.policyOf(entries[0].ID)
 	for _, e := range entries {
-		if other := w.documentOf(e.ID); other != name {
+		if other := w.policyOf(e.ID); other != name {
 			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", name,
 				other)
 		}
-		for _, from := range e.From {
+		for _, from := range e.ProbeFrom {
 			if !slices.Contains(sites, from) {
 				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", from,
 					e.ID)
@@ -46,11 +46,11 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	return w.edit(ctx, name, func(d *document) error {
 		for _, e := range entries {
 			if i := d.index(e.ID); i >= 0 {
-				e.Asked = d.Websites[i].Asked
+				e.RecheckCount = d.Websites[i].RecheckCount
 				e.Accepted = d.Websites[i].Accepted
 				d.Websites[i] = e
 			} else {
-				e.Asked = 0
+				e.RecheckCount = 0
 				e.Accepted = nil
 				d.Websites = append(d.Websites, e)
 			}
@@ -66,7 +66,7 @@ func (w *Watcher) Remove(ctx context.Context, id string) error {
 
 // Recheck makes every probe site run all checks at once.
 func (w *Watcher) Recheck(ctx context.Context, id string) error {
-	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Asked++ })
+	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].RecheckCount++ })
 }
 
 // Accept marks findings as harmless, so that they become part of the baseline. The findings are named explicitly, so
@@ -87,15 +87,15 @@ func (d document) index(id string) int {
 	return slices.IndexFunc(d.Websites, func(e Entry) bool { return e.ID == id })
 }
 
-func (w *Watcher) documentOf(id string) string {
+func (w *Watcher) policyOf(id string) string {
 	if e := w.policies.Load().entries[Key{w.Site, id}]; e != nil {
-		return e.document
+		return e.policyName
 	}
 	return Register
 }
 
 func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *document, i int)) error {
-	return w.edit(ctx, w.documentOf(id), func(d *document) error {
+	return w.edit(ctx, w.policyOf(id), func(d *document) error {
 		i := d.index(id)
 		if i < 0 {
 			return fmt.Errorf("%w: %s has entered no website %.64q", docstore.ErrUnknown, w.Site, id)

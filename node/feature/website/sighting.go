@@ -60,16 +60,16 @@ type Sighting struct {
 	Hours       Series              `json:"hours"`
 	Days        Series              `json:"days"`
 
-	// Around is the last check of the page's surroundings: its files, its links and cloaking.
-	Around      Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
-	Unread      []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
-	UnreadCount int                 `json:"unread_count,omitempty" doc:"all of them"`
-	Browser     Pass                `json:"browser,omitzero"`
-	// Checkups holds the last two vulnerability scans, newest first.
-	Checkups    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
-	NextCheckup time.Time         `json:"next_checkup,omitzero"`
-	// Forbidden is the reason why no vulnerability scan may run now.
-	Forbidden string `json:"forbidden,omitempty" doc:"why there is no checkup now"`
+	// SurroundingsPass is the last check of the page's surroundings: its files, its links and cloaking.
+	SurroundingsPass Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	Unread           []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
+	UnreadCount      int                 `json:"unread_count,omitempty" doc:"all of them"`
+	Browser          Pass                `json:"browser,omitzero"`
+	// Scans holds the last two vulnerability scans, newest first.
+	Scans    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
+	NextScan time.Time         `json:"next_checkup,omitzero"`
+	// ScanBlockedReason is the reason why no vulnerability scan may run now.
+	ScanBlockedReason string `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
 // Pass is the last run of a check that is not part of every round.

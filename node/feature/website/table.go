@@ -177,10 +177,10 @@ func entryOf(row table.Row) (e Entry, err error) {
 	e.Resolvers = splitItems(cell("resolvers"))
 	e.Trusted = splitItems(cell("trusted"))
 	for _, site := range splitItems(cell("from")) {
-		e.From = append(e.From, identity.Site(site))
+		e.ProbeFrom = append(e.ProbeFrom, identity.Site(site))
 	}
 	var errEvery, errInside, errPaused error
-	e.Every, errEvery = parseSeconds(cell("every"))
+	e.IntervalSeconds, errEvery = parseSeconds(cell("every"))
 	e.Inside, errInside = parseYesNo(cell("inside"))
 	e.Paused, errPaused = parseYesNo(cell("paused"))
 	return e, cmp.Or(errEvery, errInside, errPaused)
@@ -247,7 +247,7 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 
 func (im *importer) add(place string, e Entry) {
 	err := e.check()
-	if other, twice := im.places[e.ID]; twice && err == nil {
+	if other, duplicate := im.places[e.ID]; duplicate && err == nil {
 		if slices.ContainsFunc(im.Websites, func(known Entry) bool { return known.ID == e.ID && known.URL == e.URL }) {
 			im.Skip(place, "%s stands in %s already", e.ID, other)
 			return

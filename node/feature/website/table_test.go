@@ -27,7 +27,7 @@ func imported(t testing.TB, texts ...string) (string, error) {
 	var list []string
 	for _, e := range d.Websites {
 		list = append(list,
-			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.From, e.Every, e.Inside)), " "))
+			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.ProbeFrom, e.IntervalSeconds, e.Inside)), " "))
 	}
 	return strings.Join(list, "; "), err
 }

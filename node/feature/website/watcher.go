@@ -55,18 +55,18 @@ type Watcher struct {
 	// of a vulnerability scan.
 	retryDelay time.Duration
 
-	mu   sync.Mutex
-	seen map[Key]map[identity.Site]*Sighting
+	mu            sync.Mutex
+	sightingCache map[Key]map[identity.Site]*Sighting
 }
 
 // New returns a Watcher, loaded with the stored sightings.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
-		Config:       c,
-		Parsers:      checks.NewParsers(),
-		urlCheckSlot: make(chan struct{}, 1),
-		retryDelay:   2 * time.Second,
-		seen:         map[Key]map[identity.Site]*Sighting{},
+		Config:        c,
+		Parsers:       checks.NewParsers(),
+		urlCheckSlot:  make(chan struct{}, 1),
+		retryDelay:    2 * time.Second,
+		sightingCache: map[Key]map[identity.Site]*Sighting{},
 		sightings: lwwstore.NewCollection[Sighting](c.Observations, lwwstore.Options{
 			Name:             "websites",
 			ReplicateUp:      true,
@@ -161,7 +161,7 @@ func (s *schedule) plan(policies *policySet) {
 	s.queues = map[*jobKind][]*monitor{}
 	isLeader, now := s.IsLeader(), time.Now()
 	isProbedHere := func(key Key) bool {
-		return policies.entries[key] != nil && slices.Contains(policies.entries[key].From, s.Site)
+		return policies.entries[key] != nil && slices.Contains(policies.entries[key].ProbeFrom, s.Site)
 	}
 	maps.DeleteFunc(s.monitors, func(key Key, mo *monitor) bool {
 		return s.busy[mo] == nil && (!isLeader || !isProbedHere(key))
@@ -218,7 +218,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
-	for key, from := range w.seen {
+	for key, from := range w.sightingCache {
 		if from[w.Site] != nil && !isProbedHere(key) {
 			deleted = append(deleted, key.String())
 			delete(from, w.Site)

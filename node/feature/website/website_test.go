@@ -224,12 +224,12 @@ func TestCheckups(t *testing.T) {
 	s.expect("a sound site", "", (*monitor).scanVulnerabilities)
 	echo(strings.Clone)
 	p.show("/.git/HEAD", "ref: refs/heads/main\n")
-	s.post.Checkups[0].At = time.Now().Add(-2 * day)
+	s.post.Scans[0].At = time.Now().Add(-2 * day)
 	quiet("after two days")
 	s.KeyPeriod = func() bool { return true }
 	s.expect("after two days of a key period", "weakness", (*monitor).scanVulnerabilities)
-	if len(s.post.Checkups) != 2 || len(s.surveys) != 2 {
-		t.Fatalf("results: %v", s.post.Checkups)
+	if len(s.post.Scans) != 2 || len(s.surveys) != 2 {
+		t.Fatalf("results: %v", s.post.Scans)
 	}
 	if grave := slices.DeleteFunc(s.surveys[1].Findings, func(f vuln.Finding) bool {
 		return f.Severity < vuln.High
@@ -244,7 +244,7 @@ func TestDownFromHereAndDownForAll(t *testing.T) {
 	for _, s := range []*station{one, other, above} {
 		s.run()
 	}
-	check(t, above.Save(t.Context(), []Entry{{ID: portalID, URL: p.url, From: []identity.Site{east, west}}}))
+	check(t, above.Save(t.Context(), []Entry{{ID: portalID, URL: p.url, ProbeFrom: []identity.Site{east, west}}}))
 	becomes := func(want string) {
 		t.Helper()
 		check(t, above.Recheck(t.Context(), portalID))
@@ -268,7 +268,7 @@ func TestDownFromHereAndDownForAll(t *testing.T) {
 	until(t, "its sightings to go", func() bool {
 		above.mu.Lock()
 		defer above.mu.Unlock()
-		return len(above.seen) == 0
+		return len(above.sightingCache) == 0
 	})
 }
 
@@ -340,10 +340,10 @@ func TestBadEntriesAndDocuments(t *testing.T) {
 		{ID: "a/b"},
 		{URL: "file:///etc/passwd"},
 		{URL: "http://me:secret@a.example/"},
-		{Every: 1},
+		{IntervalSeconds: 1},
 		{Name: "a\nb"},
-		{From: []identity.Site{"110000"}},
-		{From: []identity.Site{east, east}},
+		{ProbeFrom: []identity.Site{"110000"}},
+		{ProbeFrom: []identity.Site{east, east}},
 		{Addresses: []string{"0.0.0.0/0"}},
 		{Resolvers: []string{"dns"}},
 		{Trusted: []string{"com.cn"}},
@@ -383,7 +383,7 @@ func TestKnowledgeDescends(t *testing.T) {
 
 func FuzzDocument(f *testing.F) {
 	f.Add(document{
-		Websites: []Entry{{ID: "a", URL: "http://a.example/", From: []identity.Site{east}}},
+		Websites: []Entry{{ID: "a", URL: "http://a.example/", ProbeFrom: []identity.Site{east}}},
 		Lexicon:  webpage.Lexicon{Spam: []string{"casino"}},
 	}.marshal())
 	f.Fuzz(func(_ *testing.T, body []byte) { _, _ = readDocument(body) })

@@ -47,20 +47,20 @@ func websiteAddCommand() command.Command {
 			}
 			split := func(s *string) []string { return strings.Fields(strings.ReplaceAll(*s, ",", " ")) }
 			entry := website.Entry{
-				ID:        f.Args[0],
-				URL:       f.Args[1],
-				Name:      *name,
-				Unit:      *unit,
-				Expect:    *expect,
-				Every:     max(1, int(every.Seconds())),
-				Addresses: split(addresses),
-				Resolvers: split(resolvers),
-				Trusted:   split(trusted),
-				Inside:    *inside,
-				Paused:    *paused,
+				ID:              f.Args[0],
+				URL:             f.Args[1],
+				Name:            *name,
+				Unit:            *unit,
+				Expect:          *expect,
+				IntervalSeconds: max(1, int(every.Seconds())),
+				Addresses:       split(addresses),
+				Resolvers:       split(resolvers),
+				Trusted:         split(trusted),
+				Inside:          *inside,
+				Paused:          *paused,
 			}
 			for _, site := range split(from) {
-				entry.From = append(entry.From, identity.Site(site))
+				entry.ProbeFrom = append(entry.ProbeFrom, identity.Site(site))
 			}
 			return reportDone(f, "is saved", SaveWebsites(ctx, c, entry))
 		},
@@ -159,8 +159,8 @@ func websiteListCommand() command.Command {
 					for _, kind := range r.Problems {
 						problems = append(problems, e.T(string(kind)))
 					}
-					if r.Unread > 0 {
-						problems = append(problems, e.Sprintf("(%d unread)", r.Unread))
+					if r.UnreadAttachments > 0 {
+						problems = append(problems, e.Sprintf("(%d unread)", r.UnreadAttachments))
 					}
 					return []any{
 						r.ID, string(r.Owner), command.Word(r.Reach),
@@ -252,14 +252,14 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 				command.FormatTime(episode.Since))
 		}
 	}
-	for _, c := range s.Checkups {
+	for _, c := range s.Scans {
 		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
 			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
 		for _, vuln := range c.Vulnerabilities {
 			add("  "+e.T(vuln.Grade().String()), "%s %s", vuln.Title, vuln.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.FormatTime(s.NextCheckup)))
+	add("next checkup", "%s", cmp.Or(e.Message(s.ScanBlockedReason), command.FormatTime(s.NextScan)))
 	return lines
 }
 
