@@ -92,6 +92,8 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 	now := time.Now()
 	mo.Episodes = slices.Clone(mo.Episodes)
 	for _, spec := range alertKinds() {
+		// i is the open episode of this kind, if any. It ends when a new one begins, or when no finding of the kind
+		// remains.
 		i := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
 		signs := newSigns[spec.kind]
 		begins := len(signs) > 0 && (i < 0 || now.Sub(mo.Episodes[i].Since) >= time.Hour)
@@ -103,6 +105,7 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		}
 		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: spec.kind, Since: now, Evidence: evidence()})
 		alerted = true
+		// With several probe sites, this site knows only that the website is down from here.
 		if spec.kind == checks.Down && len(mo.Entry.ProbeFrom) > 1 {
 			spec.kind = kindDownHere
 		}

@@ -26,7 +26,7 @@ const republishInterval = 30 * time.Minute
 
 // baselines describes a website in its healthy state. It is not replicated beyond the probe site. Page, Around and
 // Browser belong to the basic check, the surroundings check (cloaking, files and links) and the browser check.
-// Whereabouts holds the addresses that the name is known to resolve to.
+// Addresses holds the addresses that the name is known to resolve to.
 type baselines struct {
 	URL          string                `json:"url"`
 	Page         webpage.Baseline      `json:"page"`
@@ -179,6 +179,8 @@ func (mo *monitor) round(ctx context.Context) error {
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
+	// A sign is one indication of a problem. The website counts as down if it shows a placeholder, or lacks the
+	// expected text.
 	var saveEvidence func([]webpage.Sign) string
 	if placeholder {
 		signs = append(signs,
@@ -217,6 +219,7 @@ func (mo *monitor) detectPlaceholder(
 	}
 	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Site, v.Page)
 	if ok {
+		// Signs of weight Common also occur on legitimate pages, and are dropped.
 		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
 			return s.Weight == webpage.Common
 		})
@@ -244,8 +247,9 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 	})
 }
 
-// passDue returns when an expensive check is due: after its period or, if the page changed, sooner but at most every
-// third round.
+// passDue returns when an expensive check is due: after its period or, if the page has changed or the check has open
+// findings, sooner but at most every third round. It returns the zero time, which means not due, while no page has been
+// received or a basic round is pending.
 func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
 	case mo.digest == 0 || mo.urgent[checkPage]:
@@ -294,8 +298,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	return nil
 }
 
-// recordUnreadAttachments records the unread attachments in the sighting. While some are still queued, the next pass is scheduled as
-// if the page had changed.
+// recordUnreadAttachments records the attachments that could not be read in the sighting. While some are still queued,
+// the next pass is scheduled as if the page had changed.
 func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 	const shown = 20
 	all := known.Unread()
@@ -351,21 +355,22 @@ func (mo *monitor) scanDue(time.Time) time.Time {
 	return mo.scanConsideredAt.Add(mo.Entry.interval())
 }
 
-// scanVulnerabilities runs a vulnerability scan (a "checkup") once a week, or once a day in a key period (a time of
-// heightened protection), and only under a recorded authorisation.
+// scanVulnerabilities runs a vulnerability scan once a week, or once a day in a key period (a time of heightened
+// protection), and only under a recorded authorisation.
 func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	now, period := time.Now(), 7*day
 	if mo.watcher.KeyPeriod() {
 		period = day
 	}
 	mo.scanConsideredAt = now
-	// NextScan is set only after a scan, so Scans is not empty. The second test applies a period that has become
-	// shorter since.
+	// The time of the next scan is set only after a scan, so the list of scans is not empty. The second test applies a
+	// period that has become shorter since.
 	if now.Before(mo.NextScan) && now.Sub(mo.Scans[0].At).Abs() < period {
 		return nil
 	}
 	client := mo.checker().Client
 	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	// The host name must be authorised, and the server's address must not be excluded.
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
 		if _, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
 			now); errors.Is(addrErr, scanpermit.ErrExcluded) {

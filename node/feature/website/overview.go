@@ -18,10 +18,10 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Reachability is a website's reachability.
+// Reachability says whether a website can be reached from its probe sites.
 type Reachability string
 
-// Values of Reach.
+// Values of Reachability.
 const (
 	Up      Reachability = "up"
 	Partly  Reachability = "partly" // reachable from some probe sites
@@ -90,7 +90,8 @@ type Overview struct {
 }
 
 // indexSighting caches a sighting, one probe site's view of a website, from the observation store. A sighting from a
-// site below is untrusted input.
+// site below is untrusted input: it must have a valid entry that matches its key, come from one of that entry's probe
+// sites, and be of bounded size.
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
 	key := Key{identity.Site(owner), id}
@@ -129,6 +130,7 @@ func (w *Watcher) entries() map[Key]*Entry {
 	for key, from := range w.sightingCache {
 		var newest time.Time
 		for site, s := range from {
+			// Use the newest sighting that comes from the owner's own subtree.
 			if w.Tree.Above(w.Site, key.Owner) && w.Tree.Contains(key.Owner, site) && s.At.After(newest) {
 				all[key] = &s.Entry
 				newest = s.At
@@ -254,6 +256,8 @@ func (w *Watcher) Overview(f Filter) Overview {
 	scope := cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
 		r := w.row(key, e, now)
+		// Skip a website that has no known probe site, or is neither owned by the scope's site nor probed from within
+		// the scope.
 		if len(r.ProbeSites) == 0 ||
 			key.Owner != scope &&
 				!slices.ContainsFunc(e.ProbeFrom, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {

@@ -37,9 +37,9 @@ type Entry struct {
 	Name string `json:"name,omitempty"`
 	// Unit is the organisation that is responsible for the website.
 	Unit string `json:"unit,omitempty" doc:"who answers for it"`
-	// ProbeFrom lists the probe sites. It defaults to the site that registered the website.
+	// ProbeFrom lists the probe sites, which check the website. It defaults to the site that registered the website.
 	ProbeFrom []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
-	// IntervalSeconds is the number of seconds between checks; the default is 300.
+	// IntervalSeconds is the time between checks; the default is 300.
 	IntervalSeconds int    `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
 	Expect          string `json:"expect,omitempty" doc:"words that the page must show"`
 	// Addresses lists the networks that the name may resolve to. If it is empty, they are learned.
@@ -47,12 +47,14 @@ type Entry struct {
 	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
 	// Trusted lists other domains that belong with the website, and so are not suspicious.
 	Trusted []string `json:"trusted,omitempty" doc:"domains that are not foreign to it"`
-	Inside  bool     `json:"inside,omitempty" doc:"it lies in an inner network"`
-	Paused  bool     `json:"paused,omitempty"`
+	// Inside means that the website is internal, and may have a private address.
+	Inside bool `json:"inside,omitempty" doc:"it lies in an inner network"`
+	Paused bool `json:"paused,omitempty"`
 
 	// RecheckCount counts the requests for an immediate recheck. A change makes the probe sites run all checks.
-	RecheckCount int      `json:"asked,omitempty" doc:"counts the calls to look at once"`
-	Accepted     []string `json:"accepted,omitempty" doc:"the findings that a person has last called harmless"`
+	RecheckCount int `json:"asked,omitempty" doc:"counts the calls to look at once"`
+	// Accepted holds the IDs of the findings that a user last marked as harmless.
+	Accepted []string `json:"accepted,omitempty" doc:"the findings that a person has last called harmless"`
 
 	policyName string // name of the policy that contains the entry
 }
@@ -158,7 +160,7 @@ func (k Key) String() string { return string(k.Owner) + "/" + k.ID }
 
 // policySet is the immutable content of all website policies in force.
 type policySet struct {
-	entries   map[Key]*Entry // From is always set
+	entries   map[Key]*Entry // the list of probe sites is never empty
 	lexicon   func() webpage.Lexicon
 	exposures []vulnscan.Exposure
 	replaced  chan struct{} // closed when another set takes effect

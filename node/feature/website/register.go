@@ -87,6 +87,7 @@ func (d document) index(id string) int {
 	return slices.IndexFunc(d.Websites, func(e Entry) bool { return e.ID == id })
 }
 
+// policyOf returns the name of the policy that holds a website of this site, or Register for a new website.
 func (w *Watcher) policyOf(id string) string {
 	if e := w.policies.Load().entries[Key{w.Site, id}]; e != nil {
 		return e.policyName

@@ -32,16 +32,20 @@ type Config struct {
 	Network      fetch.Network
 	Browser      func() string         // path of the browser, or ""
 	Listed       func(url string) bool // whether threat intelligence lists the URL
-	Allows       func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
-	KeyPeriod    func() bool
-	Survey       vuln.Intake
-	Raise        func(*alert.Alert)
-	Logger       *slog.Logger
+	// Allows returns the authorisation under which a target may be scanned.
+	Allows func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
+	// KeyPeriod reports whether the site is in a period of heightened protection.
+	KeyPeriod func() bool
+	// Survey receives the results of vulnerability scans.
+	Survey vuln.Intake
+	Raise  func(*alert.Alert)
+	Logger *slog.Logger
 }
 
 // Watcher runs a site's website checks, and collects the results of the sites below.
 type Watcher struct {
 	Config
+	// These count the basic rounds, those that found a website down, those that started late, and internal errors.
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
@@ -99,6 +103,7 @@ type jobKind struct {
 	do          func(*monitor, context.Context) error
 }
 
+// jobKinds returns the kinds of job, each with its number of workers, its due time and its action.
 func jobKinds() []*jobKind {
 	return []*jobKind{
 		{64, (*monitor).roundDue, (*monitor).round},
