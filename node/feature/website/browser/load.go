@@ -50,16 +50,16 @@ var appearance string
 
 // Step is a request that a page made.
 type Step struct {
-	Type   string `json:"type"`
-	URL    string `json:"url"`
-	Status int    `json:"status,omitempty"`
-	Bytes  int    `json:"bytes,omitempty"`
-	Error  string `json:"error,omitempty"`
-	Framed bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
-	// Inward means that the request was refused because its address is not public.
-	Inward bool `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
-	// Program means that the response is an executable.
-	Program bool `json:"program,omitempty" doc:"what came is executable"`
+	Type      string `json:"type"`
+	URL       string `json:"url"`
+	Status    int    `json:"status,omitempty"`
+	Bytes     int    `json:"bytes,omitempty"`
+	Error     string `json:"error,omitempty"`
+	FromFrame bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
+	// RefusedNonPublic means that the request was refused because its address is not public.
+	RefusedNonPublic bool `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
+	// Executable means that the response is an executable.
+	Executable bool `json:"program,omitempty" doc:"what came is executable"`
 }
 
 // PageLoad is the behaviour and the final content of a page.
@@ -84,8 +84,8 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	defer p.stop()
 	allocated, free := chromedp.NewAllocatorContext(ctx, p)
 	defer free()
-	window, shut := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
-	defer shut()
+	window, closeWindow := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
+	defer closeWindow()
 
 	t := &tab{
 		client:  client,
@@ -208,22 +208,22 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	response := t.client.Do(ctx, r)
 	t.bytes.Add(int64(len(response.Body)))
 	step := Step{
-		Type:    strings.ToLower(string(e.ResourceType)),
-		URL:     to.String(),
-		Status:  response.Status,
-		Bytes:   len(response.Body),
-		Inward:  errors.Is(response.Err, fetch.ErrNotPublic),
-		Program: IsProgram(response),
+		Type:             strings.ToLower(string(e.ResourceType)),
+		URL:              to.String(),
+		Status:           response.Status,
+		Bytes:            len(response.Body),
+		RefusedNonPublic: errors.Is(response.Err, fetch.ErrNotPublic),
+		Executable:       IsProgram(response),
 	}
-	step.Framed = e.FrameID != t.frame
-	if e.ResourceType == network.ResourceTypeDocument && !step.Framed {
+	step.FromFrame = e.FrameID != t.frame
+	if e.ResourceType == network.ResourceTypeDocument && !step.FromFrame {
 		step.Type = Navigation
 	}
 	if response.Err != nil {
 		step.Error = response.Err.Error()
 	}
 	t.recordStep(step, response.Body)
-	if response.Err != nil || step.Program {
+	if response.Err != nil || step.Executable {
 		return nil
 	}
 	reply := &intercept.FulfillRequestParams{

@@ -112,17 +112,17 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	for _, step := range load.Trace {
 		switch to, resolveErr := webpage.Resolve(c.Client.Site, step.URL); {
 		case resolveErr != nil:
-		case step.Program:
+		case step.Executable:
 			v.Signs = append(v.Signs, webpage.DownloadSign(to))
 		case step.Type == browser.Navigation:
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to})
 			status = cmp.Or(step.Status, status)
-		case step.Inward && (step.Type != "image" || to.RawQuery != ""):
+		case step.RefusedNonPublic && (step.Type != "image" || to.RawQuery != ""):
 			// A plain image from an internal address is not reported, because editors paste images from their internal
 			// network.
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd,
 				"the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
-		case !step.Framed && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
+		case !step.FromFrame && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: to})
 		}
 	}
