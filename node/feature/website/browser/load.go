@@ -58,7 +58,7 @@ type Step struct {
 	FromFrame bool   `json:"framed,omitempty" doc:"made by a frame within the page"`
 	// RefusedNonPublic means that the request was refused because its address is not public.
 	RefusedNonPublic bool `json:"inward,omitempty" doc:"refused, for it went to an inner address"`
-	// Executable means that the response is an executable.
+	// Executable means that the response is a program.
 	Executable bool `json:"program,omitempty" doc:"what came is executable"`
 }
 
