@@ -45,7 +45,7 @@ func alertKinds() []alertKind {
 		{kindDownHere, alert.Medium, "Website down from here", "网站从本监测点无法访问", "", ""},
 		{checks.DNSFailure, alert.Medium, "Website's name not resolved", "域名解析失败", "", ""},
 		{checks.Certificate, alert.Medium, "Website's certificate", "网站证书异常", "", ""},
-		{checks.TurnedAway, alert.Medium, "Website refuses the probe", "网站拒绝探测", "", ""},
+		{checks.ProbeRefused, alert.Medium, "Website refuses the probe", "网站拒绝探测", "", ""},
 		{checks.Slow, alert.Low, "Website slow", "网站响应缓慢", "", ""},
 	}
 }

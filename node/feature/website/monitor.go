@@ -158,7 +158,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	check := mo.checker()
 	response := check.Get(ctx)
-	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // a single failure is not an outage
+	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.ProbeRefused) { // a single failure is not an outage
 		select {
 		case <-ctx.Done():
 		case <-time.After(mo.watcher.retryDelay):
@@ -171,7 +171,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
 	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
 	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
-	names, signs := check.Names(ctx, mo.Entry.Resolvers, addresses)
+	names, signs := check.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
 	if ctx.Err() != nil {
 		return nil
 	}
@@ -199,7 +199,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	if mo.has(checks.Down) {
 		mo.watcher.Failed.Add(1)
 	}
-	if response.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
+	if response.OK() || mo.has(checks.ProbeRefused) { // a browser may still be admitted
 		// The low bit is set because 0 means that no page was received.
 		mo.digest = v.Page.Digest() | 1
 	}
@@ -282,7 +282,7 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	if usual.Outline == nil {
 		return nil
 	}
-	v := check.Cloaked(ctx, usual)
+	v := check.CheckCloaking(ctx, usual)
 	filesDigest := known.Digest
 	v.Signs = slices.Concat(v.Signs, check.Files(ctx, usual.Page, known), check.Links(ctx, usual.Page, known))
 	complete := ctx.Err() == nil
@@ -302,13 +302,13 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 // the next pass is scheduled as if the page had changed.
 func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 	const shown = 20
-	all := known.Unread()
+	all := known.UnreadAttachments()
 	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
 		mo.Unread = list
 		mo.UnreadCount = len(all)
 		mo.publishedAt = time.Time{}
 	}
-	if known.Waiting() {
+	if known.HasQueuedAttachments() {
 		mo.SurroundingsPass.Digest = 0
 	}
 }

@@ -31,24 +31,24 @@ const (
 
 // Reasons why an attachment is not read, besides those of textextract.
 var (
-	errWaiting   = errors.New("it is queued for reading")
-	errElsewhere = errors.New("it is on another domain")
-	errFileSize  = errors.New("it is larger than 16 MiB")
-	errTooMany   = errors.New("the number of attachments exceeds the limit")
+	errWaiting     = errors.New("it is queued for reading")
+	errOtherDomain = errors.New("it is on another domain")
+	errFileSize    = errors.New("it is larger than 16 MiB")
+	errTooMany     = errors.New("the number of attachments exceeds the limit")
 )
 
 // Attachment is a file that a page links to, as it was last read.
 type Attachment struct {
-	URL   string    `json:"url"`
-	Page  string    `json:"page"`
-	Name  string    `json:"name,omitempty"`  // the extension that marks it as a document
-	Guess bool      `json:"guess,omitempty"` // not yet known to be a file
-	Tried time.Time `json:"tried,omitzero"`
-	Sum   []byte    `json:"sum,omitempty"` // hash of content that need not be read again
+	URL         string    `json:"url"`
+	Page        string    `json:"page"`
+	Name        string    `json:"name,omitempty"`  // the extension that marks it as a document
+	Unconfirmed bool      `json:"guess,omitempty"` // not yet known to be a file
+	LastAttempt time.Time `json:"tried,omitzero"`
+	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
 	// counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
-	Holds string `json:"holds,omitempty"`
-	// Unread is the reason why the file was not read completely, or "".
-	Unread string `json:"unread,omitempty"`
+	LeakCounts string `json:"holds,omitempty"`
+	// UnreadReason is the reason why the file was not read completely, or "".
+	UnreadReason string `json:"unread,omitempty"`
 }
 
 // UnreadFile is an attachment that was not read, or only in part.
@@ -57,22 +57,22 @@ type UnreadFile struct {
 	Why string `json:"why"`
 }
 
-// Unread lists the attachments that may hold more than was found.
-func (s *Surroundings) Unread() (list []UnreadFile) {
-	if s.Overflow != "" {
-		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.Overflow)), errTooMany.Error()})
+// UnreadAttachments lists the attachments that may hold more than was found.
+func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
+	if s.OverflowPage != "" {
+		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.OverflowPage)), errTooMany.Error()})
 	}
 	for _, a := range s.Attachments {
-		if a.Unread != "" && !a.Guess {
-			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.Unread})
+		if a.UnreadReason != "" && !a.Unconfirmed {
+			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.UnreadReason})
 		}
 	}
 	return list
 }
 
-// Waiting reports whether an attachment is still queued to be read.
-func (s *Surroundings) Waiting() bool {
-	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.Unread == errWaiting.Error() })
+// HasQueuedAttachments reports whether an attachment is still queued to be read.
+func (s *Surroundings) HasQueuedAttachments() bool {
+	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.UnreadReason == errWaiting.Error() })
 }
 
 var (
@@ -169,11 +169,11 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 			guesses++
 		}
 		if a := known.findOrAddAttachment(target,
-			address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
+			address); a != nil && a.LastAttempt.IsZero() && (!guess || a.Page == address) {
 			a.Name = documentExtension(r)
-			a.Guess = guess
+			a.Unconfirmed = guess
 			if !sameOwner {
-				a.Unread = errElsewhere.Error()
+				a.UnreadReason = errOtherDomain.Error()
 			}
 		}
 		if len(linked) > 2*attachmentsMax { // the overflow has been recorded
@@ -192,7 +192,7 @@ func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 // removeAttachments removes the matching attachments, except those that leak data.
 func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
 	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool {
-		return a.Holds == "" && shouldRemove(a)
+		return a.LeakCounts == "" && shouldRemove(a)
 	})
 }
 
@@ -204,15 +204,15 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	}
 	if len(s.Attachments) >= attachmentsMax {
 		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool {
-			return a.Holds == "" && (a.Unread == "" || a.Guess)
+			return a.LeakCounts == "" && (a.UnreadReason == "" || a.Unconfirmed)
 		})
 		if i < 0 {
-			s.Overflow = page
+			s.OverflowPage = page
 			return nil
 		}
 		s.Attachments = slices.Delete(s.Attachments, i, i+1)
 	}
-	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, Unread: errWaiting.Error()})
+	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, UnreadReason: errWaiting.Error()})
 	return &s.Attachments[len(s.Attachments)-1]
 }
 
@@ -221,35 +221,35 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
-		if a := &known.Attachments[i]; a.Unread != errElsewhere.Error() && (!a.Guess || a.Tried.IsZero()) {
+		if a := &known.Attachments[i]; a.UnreadReason != errOtherDomain.Error() && (!a.Unconfirmed || a.LastAttempt.IsZero()) {
 			order = append(order, a)
 		}
 	}
 	priority := func(a *Attachment) int64 { // leaks come first, so that a fixed one closes soon
-		if a.Holds != "" {
-			return a.Tried.Add(-24 * time.Hour).UnixMilli()
+		if a.LeakCounts != "" {
+			return a.LastAttempt.Add(-24 * time.Hour).UnixMilli()
 		}
-		if a.Guess {
+		if a.Unconfirmed {
 			return 0 // after the files that were never read, before the others
 		}
-		return a.Tried.UnixMilli()
+		return a.LastAttempt.UnixMilli()
 	}
 	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
 	recheckedBytes := 0
 	for _, a := range order[:min(len(order), filesPerPass)] {
 		u, err := url.Parse(a.URL)
-		if err != nil || ctx.Err() != nil || recheckedBytes > recheckBytes && a.Holds == "" {
+		if err != nil || ctx.Err() != nil || recheckedBytes > recheckBytes && a.LeakCounts == "" {
 			continue
 		}
 		answer := c.getFile(ctx, u)
-		if !a.Tried.IsZero() {
+		if !a.LastAttempt.IsZero() {
 			recheckedBytes += len(answer.Body)
 		}
 		c.readAttachment(ctx, a, answer)
 	}
 	for _, a := range known.Attachments {
-		if u, err := url.Parse(a.URL); err == nil && a.Holds != "" {
-			signs = append(signs, leakSign(u, a.Holds))
+		if u, err := url.Parse(a.URL); err == nil && a.LeakCounts != "" {
+			signs = append(signs, leakSign(u, a.LeakCounts))
 		}
 	}
 	return signs
@@ -267,19 +267,19 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	updated, sum := *a, sha256.Sum256(answer.Body)
 	var err error
 	// A guess is confirmed as a file only by a successful response that is not a page.
-	updated.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
+	updated.Unconfirmed = a.Unconfirmed && (answer.Status/100 != 2 || isPage(answer))
 	switch {
-	case updated.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+	case updated.Unconfirmed, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
 		updated.Sum = nil
-		updated.Holds = ""
-		updated.Unread = ""
+		updated.LeakCounts = ""
+		updated.UnreadReason = ""
 	case answer.Status/100 != 2 && answer.Err == nil:
 		updated.Sum = nil
-		updated.Holds = ""
+		updated.LeakCounts = ""
 		err = fmt.Errorf("the server answers with status %d", answer.Status)
 		// A temporary failure does not show that the leak is fixed.
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
-			updated.Holds = a.Holds
+			updated.LeakCounts = a.LeakCounts
 		}
 	case answer.Status/100 != 2:
 		updated.Sum = nil
@@ -287,19 +287,19 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	// The file is unchanged, so the earlier result stands.
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
-		updated.Holds, err = c.readFile(ctx, a.Name, answer)
+		updated.LeakCounts, err = c.readFile(ctx, a.Name, answer)
 		updated.Sum = sum[:]
-		updated.Unread = ""
+		updated.UnreadReason = ""
 		// The read was incomplete: keep earlier findings, and read the file again next time.
 		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
 			updated.Sum = nil
-			updated.Holds = cmp.Or(updated.Holds, a.Holds)
+			updated.LeakCounts = cmp.Or(updated.LeakCounts, a.LeakCounts)
 		}
 	}
 	if err != nil {
-		updated.Unread = personal.Redact(webpage.Clip(err.Error()))
+		updated.UnreadReason = personal.Redact(webpage.Clip(err.Error()))
 	}
-	updated.Tried = time.Now()
+	updated.LastAttempt = time.Now()
 	if ctx.Err() == nil {
 		*a = updated
 	}
@@ -315,7 +315,7 @@ func fetchError(err error) error {
 var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
 
 // readFile counts the personal numbers in the received part of a file.
-func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer) (holds string, err error) {
+func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.Answer) (leakCounts string, err error) {
 	if textextract.IsMedia(answer.Body) {
 		return "", nil
 	}
@@ -330,16 +330,16 @@ func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer
 		Time:     2 * time.Minute,
 	})
 	if tally := numbers.Tally(); tally.Serious() {
-		holds = tally.String()
+		leakCounts = tally.String()
 	}
 	switch {
 	case answer.Err != nil:
 		err = fetchError(answer.Err)
-	case err == nil && holds == "" && name != "" && isPage(answer) &&
+	case err == nil && leakCounts == "" && extension != "" && isPage(answer) &&
 		strings.Contains(answer.Header.Get("Content-Type"), "html"):
 		err = errPageInstead
 	}
-	return holds, err
+	return leakCounts, err
 }
 
 // isPage reports whether a browser would display the response rather than save it.

@@ -35,12 +35,12 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 		view.Signs = slices.DeleteFunc(view.Signs, func(s webpage.Sign) bool {
 			return s.Kind == webpage.Leak
 		})
-		result.Partial = file.Unread
-		if file.Holds != "" {
-			view.Signs = append(view.Signs, leakSign(answer.URL, file.Holds))
+		result.Partial = file.UnreadReason
+		if file.LeakCounts != "" {
+			view.Signs = append(view.Signs, leakSign(answer.URL, file.LeakCounts))
 		}
 	} else if answer.Address.IsValid() {
-		view.Signs = slices.Concat(view.Signs, c.Cloaked(ctx, view).Signs, c.Files(ctx, view.Page, &Surroundings{}))
+		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs, c.Files(ctx, view.Page, &Surroundings{}))
 		rendered, err := c.Render(ctx)
 		if err != nil {
 			result.Partial = err.Error()

@@ -18,12 +18,12 @@ import (
 
 // Kinds of signs in addition to those about page content.
 const (
-	Down        webpage.Kind = "down"
-	TurnedAway  webpage.Kind = "turned-away"
-	Slow        webpage.Kind = "slow"
-	Certificate webpage.Kind = "certificate"
-	DNSFailure  webpage.Kind = "dns-failure"
-	DNSHijack   webpage.Kind = "dns-hijack"
+	Down         webpage.Kind = "down"
+	ProbeRefused webpage.Kind = "turned-away"
+	Slow         webpage.Kind = "slow"
+	Certificate  webpage.Kind = "certificate"
+	DNSFailure   webpage.Kind = "dns-failure"
+	DNSHijack    webpage.Kind = "dns-hijack"
 )
 
 const (
@@ -42,7 +42,7 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	case a.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", a.Err)
 	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots
-		add(TurnedAway, "the probe is refused with status", "探测被拒绝，状态码", a.Status)
+		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", a.Status)
 	case !a.OK():
 		add(Down, "the server answers with status", "服务器返回状态码", a.Status)
 	case a.Phases.Total() > slowThreshold:
@@ -75,9 +75,9 @@ type KnownAddresses struct {
 	HadValidCert bool `json:"proves,omitempty"`
 }
 
-// Names resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
+// CheckDNS resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
 // client different answers, so an unknown address is a hijack only if it does not serve the website.
-func (c Checker) Names(
+func (c Checker) CheckDNS(
 	ctx context.Context, resolvers []string, known *KnownAddresses,
 ) (all []Resolution, signs []webpage.Sign) {
 	name := c.Client.Site.Hostname()

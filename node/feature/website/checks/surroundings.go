@@ -14,9 +14,9 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Cloaked requests the page as a search engine, and as a phone that comes from a search. It returns the signs that only
+// CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs that only
 // those clients are shown.
-func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
+func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
 		shown[s.Key()] = true
@@ -100,10 +100,10 @@ type Surroundings struct {
 	Banners map[string]Banner `json:"banners,omitempty"`
 	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
 	// links with findings, followed in every pass until they are fixed
-	Bad []string `json:"bad,omitempty"`
+	LinksWithFindings []string `json:"bad,omitempty"`
 
-	Attachments []Attachment `json:"attachments,omitempty"`
-	Overflow    string       `json:"overflow,omitempty"` // a page whose attachments exceeded the limit
+	Attachments  []Attachment `json:"attachments,omitempty"`
+	OverflowPage string       `json:"overflow,omitempty"` // a page whose attachments exceeded the limit
 }
 
 // sameHostURLs returns up to limit URLs of the given use that a page references on its own host.
@@ -177,28 +177,28 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	for _, u := range links {
 		pages[u.String()] = true
 	}
-	for _, bad := range known.Bad {
+	for _, bad := range known.LinksWithFindings {
 		pages[bad] = true
 	}
-	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() })
+	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errWaiting.Error() })
 	if len(known.Attachments) < attachmentsMax {
-		known.Overflow = ""
+		known.OverflowPage = ""
 	}
 	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
-		return slices.Contains(known.Bad, u.String()) || !isSafeToFetch(u) || textextract.IsDocumentName(u.Path)
+		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) || textextract.IsDocumentName(u.Path)
 	})
 	// Links never followed have the index -1 and come first, and then the least recently followed.
 	slices.SortStableFunc(links, func(a, b *url.URL) int {
 		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
 	})
 	links = links[:min(len(links), linksPerPass)]
-	for _, bad := range known.Bad {
+	for _, bad := range known.LinksWithFindings {
 		if u, err := url.Parse(bad); err == nil {
 			links = append(links, u)
 		}
 	}
-	known.Bad = nil
+	known.LinksWithFindings = nil
 	for _, u := range links {
 		// Move the link to the end of the bounded list.
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-maxRemembered):], func(k uint32) bool {
@@ -206,8 +206,8 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 		}), key(u))
 		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
 		signs = append(signs, annotateLocation(u, found)...)
-		if len(found) > 0 && len(known.Bad) < linksPerPass {
-			known.Bad = append(known.Bad, u.String())
+		if len(found) > 0 && len(known.LinksWithFindings) < linksPerPass {
+			known.LinksWithFindings = append(known.LinksWithFindings, u.String())
 		}
 	}
 	return signs
