@@ -47,7 +47,7 @@ type Attachment struct {
 	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
 	// counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
 	LeakCounts string `json:"holds,omitempty"`
-	// UnreadReason is the reason why the file was not read completely, or "".
+	// UnreadReason says why the file was not read completely, and is "" otherwise.
 	UnreadReason string `json:"unread,omitempty"`
 }
 
@@ -57,7 +57,7 @@ type UnreadFile struct {
 	Why string `json:"why"`
 }
 
-// UnreadAttachments lists the attachments that may hold more than was found.
+// UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found.
 func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
 	if s.OverflowPage != "" {
 		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.OverflowPage)), errTooMany.Error()})
@@ -168,6 +168,8 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 		if guess {
 			guesses++
 		}
+		// Describe an attachment that has not been fetched yet. A guess does not overwrite what another page has
+		// recorded.
 		if a := known.findOrAddAttachment(target,
 			address); a != nil && a.LastAttempt.IsZero() && (!guess || a.Page == address) {
 			a.Name = documentExtension(r)
@@ -196,8 +198,8 @@ func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
 	})
 }
 
-// findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that was read and held nothing.
-// If there is none, it returns nil.
+// findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that leaks nothing and was either
+// read completely or is unconfirmed. If there is none, it returns nil.
 func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
 		return &s.Attachments[i]
@@ -335,6 +337,7 @@ func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.A
 	switch {
 	case answer.Err != nil:
 		err = fetchError(answer.Err)
+	// The link named a document, but the server sent an HTML page that leaks nothing.
 	case err == nil && leakCounts == "" && extension != "" && isPage(answer) &&
 		strings.Contains(answer.Header.Get("Content-Type"), "html"):
 		err = errPageInstead

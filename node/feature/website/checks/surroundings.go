@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs that only
-// those clients are shown.
+// CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs
+// (indications of compromise) that only those clients are shown.
 func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
@@ -180,6 +180,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	for _, bad := range known.LinksWithFindings {
 		pages[bad] = true
 	}
+	// Forget the attachments of pages that are no longer linked, unless they are still queued.
 	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errWaiting.Error() })
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
