@@ -50,8 +50,8 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	}
 	switch c := a.Certificate; {
 	case c == nil:
-	case c.Fault != "":
-		add(Certificate, "the certificate is not valid", "证书无效", c.Fault)
+	case c.InvalidReason != "":
+		add(Certificate, "the certificate is not valid", "证书无效", c.InvalidReason)
 	case c.Until.Sub(now) < certExpiryNotice:
 		add(Certificate, "the certificate ends soon", "证书即将到期", beijing.Format(c.Until, time.DateOnly))
 	}
@@ -123,7 +123,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		return true
 	}
 	a := c.Get(ctx)
-	validCert := a.Certificate != nil && a.Certificate.Fault == "" && !c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
+	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" && !c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
 	switch page := c.Read(ctx, a).Outline; {
 	// Accept the first addresses ever seen, and any server with a valid certificate.
 	case len(known.Known) == 0, validCert:

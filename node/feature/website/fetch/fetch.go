@@ -75,9 +75,9 @@ func (p Phases) Total() time.Duration { return p.DNS + p.Connect + p.TLS + p.Wai
 
 // Certificate describes a server's TLS certificate.
 type Certificate struct {
-	Issuer string    `json:"issuer"`
-	Until  time.Time `json:"until"`
-	Fault  string    `json:"fault,omitempty" doc:"why browsers refuse it"`
+	Issuer        string    `json:"issuer"`
+	Until         time.Time `json:"until"`
+	InvalidReason string    `json:"fault,omitempty" doc:"why browsers refuse it"`
 }
 
 // Answer is the result of a request. If Err is set, it holds the part that was received.
@@ -249,7 +249,7 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 		err = x509.CertificateInvalidError{Reason: invalid.Reason}
 	}
 	if err != nil {
-		out.Fault = fmt.Sprintf("%.200s", strings.TrimRight(strings.TrimPrefix(err.Error(), "x509: "), ": "))
+		out.InvalidReason = fmt.Sprintf("%.200s", strings.TrimRight(strings.TrimPrefix(err.Error(), "x509: "), ": "))
 	}
 	return out
 }
