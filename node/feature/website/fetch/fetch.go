@@ -170,6 +170,7 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	}
 	host := r.URL.Hostname()
 	port := cmp.Or(r.URL.Port(), defaultPort)
+	// The request goes to the monitored website itself if both host and port match.
 	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) &&
 		(port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
 	addresses := c.Addresses
