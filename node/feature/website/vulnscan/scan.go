@@ -141,16 +141,16 @@ func (sc *scan) addIf(found bool, v Vulnerability) {
 
 func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	secure := home.URL.Scheme == "https"
-	h := home.Header
+	header := home.Header
 	sc.addIf(!secure, Vulnerability{"plain-http", "", "medium", "Pages travel without encryption", "未启用 HTTPS"})
-	sc.addIf(secure && h.Get("Strict-Transport-Security") == "", Vulnerability{
+	sc.addIf(secure && header.Get("Strict-Transport-Security") == "", Vulnerability{
 		"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS",
 	})
 	sc.addIf(secure && sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
 		Vulnerability{"old-tls", "", "medium", "TLS 1.0 or 1.1 is accepted", "仍支持 TLS 1.0 或 1.1"})
-	sc.addIf(h.Get("X-Frame-Options") == "" && !strings.Contains(h.Get("Content-Security-Policy"), "frame-ancestors"),
+	sc.addIf(header.Get("X-Frame-Options") == "" && !strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors"),
 		Vulnerability{"framing", "", "low", "Anybody may frame the page", "未防护点击劫持"})
-	sc.addIf(slices.ContainsFunc(h.Values("Set-Cookie"), func(line string) bool {
+	sc.addIf(slices.ContainsFunc(header.Values("Set-Cookie"), func(line string) bool {
 		cookie, err := http.ParseSetCookie(line)
 		return err == nil && strings.Contains(strings.ToLower(cookie.Name), "sess") &&
 			(!cookie.HttpOnly || secure && !cookie.Secure)
@@ -162,9 +162,9 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 		"会话 Cookie 缺少 HttpOnly 或 Secure",
 	})
 	const foreignOrigin = "https://fengsui.invalid"
-	h = sc.request(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {foreignOrigin}}}).Header
-	sc.addIf(h.Get("Access-Control-Allow-Origin") == foreignOrigin &&
-		h.Get("Access-Control-Allow-Credentials") == "true",
+	header = sc.request(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {foreignOrigin}}}).Header
+	sc.addIf(header.Get("Access-Control-Allow-Origin") == foreignOrigin &&
+		header.Get("Access-Control-Allow-Credentials") == "true",
 		Vulnerability{"cors", "", "high", "Any other site may read in a visitor's name", "跨域配置允许任意来源携带凭据"})
 }
 
