@@ -139,6 +139,8 @@ func (sc *scan) addIf(found bool, v Vulnerability) {
 	}
 }
 
+// checkProtections checks TLS, security headers, session cookies and CORS. The Vulnerability literals list the ID, the
+// path, the severity, and the English and Chinese titles.
 func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	secure := home.URL.Scheme == "https"
 	header := home.Header
