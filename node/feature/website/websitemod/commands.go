@@ -77,7 +77,7 @@ func reportDone(f *command.Flags, status string, err error) error {
 // websiteActionCommand returns a command that acts on one website. If warning is not empty, it is a format for the
 // website's ID, and the command asks for confirmation with it.
 func websiteActionCommand(
-	verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error,
+	verb, summary, help, doneMessage, warning string, do func(context.Context, *api.Client, string) error,
 ) command.Command {
 	args := "ID"
 	if warning != "" {
@@ -97,7 +97,7 @@ func websiteActionCommand(
 			if err != nil {
 				return err
 			}
-			return reportDone(f, done, do(ctx, c, f.Args[0]))
+			return reportDone(f, doneMessage, do(ctx, c, f.Args[0]))
 		},
 	}
 }
@@ -200,9 +200,9 @@ func websiteShowCommand() command.Command {
 			}
 			err = command.PrintPairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL,
 				"reach", command.Word(r.Reach), "available", availability(r))
-			for _, v := range r.ProbeSites {
+			for _, probe := range r.ProbeSites {
 				fmt.Fprintln(e.Stdout)
-				err = errors.Join(err, command.PrintPairs(e.Stdout, probeSiteLines(e, v)...))
+				err = errors.Join(err, command.PrintPairs(e.Stdout, probeSiteLines(e, probe)...))
 			}
 			return err
 		},
@@ -218,48 +218,48 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
 	// The Sighting is the latest observation of this probe site, one of the sites that check the website. Its Checkups
 	// are vulnerability scans.
-	s := probe.Sighting
-	if s == nil {
+	observation := probe.Sighting
+	if observation == nil {
 		return lines
 	}
-	p := s.Phases
-	add("round", "%s, status %d %s", command.FormatTime(s.At), s.Status, s.Address)
+	p := observation.Phases
+	add("round", "%s, status %d %s", command.FormatTime(observation.At), observation.Status, observation.Address)
 	add("took", "dns %d, connect %d, tls %d, wait %d, transfer %d ms",
 		p.DNS.Milliseconds(), p.Connect.Milliseconds(), p.TLS.Milliseconds(), p.Wait.Milliseconds(),
 		p.Transfer.Milliseconds())
-	if c := s.Certificate; c != nil {
+	if c := observation.Certificate; c != nil {
 		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
-	for _, r := range s.Names {
+	for _, r := range observation.Names {
 		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
 			e.Message(r.Error))
 	}
-	add("browser", "%s %s", command.FormatTime(s.Browser.At), e.Message(s.Browser.Error))
+	add("browser", "%s %s", command.FormatTime(observation.Browser.At), e.Message(observation.Browser.Error))
 	var signs []webpage.Sign
-	for _, f := range s.Findings {
+	for _, f := range observation.Findings {
 		signs = append(signs, f.Sign)
 	}
 	lines = append(lines, signLines(e, webpage.MostSuspicious(signs, len(signs)))...)
-	for _, file := range s.Unread {
+	for _, file := range observation.Unread {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
 	}
-	if more := s.UnreadCount - len(s.Unread); more > 0 {
+	if more := observation.UnreadCount - len(observation.Unread); more > 0 {
 		add("unread", "%d more attachments", more)
 	}
-	for _, episode := range s.Episodes {
+	for _, episode := range observation.Episodes {
 		if episode.Evidence != "" {
 			add("evidence", "%s %s (%s, %s)", probe.Site, episode.Evidence, command.Word(episode.Kind),
 				command.FormatTime(episode.Since))
 		}
 	}
-	for _, c := range s.Scans {
+	for _, c := range observation.Scans {
 		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
 			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
 		for _, vuln := range c.Vulnerabilities {
 			add("  "+e.T(vuln.Grade().String()), "%s %s", vuln.Title, vuln.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(e.Message(s.ScanBlockedReason), command.FormatTime(s.NextScan)))
+	add("next checkup", "%s", cmp.Or(e.Message(observation.ScanBlockedReason), command.FormatTime(observation.NextScan)))
 	return lines
 }
 
