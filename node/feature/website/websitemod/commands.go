@@ -31,6 +31,8 @@ func websiteAddCommand() command.Command {
 			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// --unit is the responsible organization, --from lists the sites that check the website, --every is the
+			// check interval, and --addresses lists the networks that its name may resolve to.
 			name := f.String("name", "", "what people call it")
 			unit := f.String("unit", "", "who answers for it")
 			expect := f.String("expect", "", "words that it must show")
@@ -159,6 +161,7 @@ func websiteListCommand() command.Command {
 					for _, kind := range r.Problems {
 						problems = append(problems, e.T(string(kind)))
 					}
+					// This counts the attachments that could not be analysed.
 					if r.UnreadAttachments > 0 {
 						problems = append(problems, e.Sprintf("(%d unread)", r.UnreadAttachments))
 					}
@@ -171,6 +174,7 @@ func websiteListCommand() command.Command {
 	}
 }
 
+// availability formats the share of checks that succeeded, rounded down to a hundredth of a percent.
 func availability(r website.Row) string {
 	if r.Rounds == 0 {
 		return ""
@@ -209,15 +213,13 @@ func websiteShowCommand() command.Command {
 	}
 }
 
-// probeSiteLines returns name-value pairs for one probe site (a site that checks the website). Its Sighting is its
-// latest observation, and Checkups are its vulnerability scans.
+// probeSiteLines returns name-value pairs for one probe site (a site that checks the website).
 func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	add := func(name, format string, args ...any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
-	// The Sighting is the latest observation of this probe site, one of the sites that check the website. Its Checkups
-	// are vulnerability scans.
+	// Print the probe site's latest observation, including its vulnerability scans.
 	observation := probe.Sighting
 	if observation == nil {
 		return lines
@@ -263,6 +265,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	return lines
 }
 
+// signLines returns a name-value pair for each indication that a page is harmful or was tampered with.
 func signLines(e command.Env, signs []webpage.Sign) (lines []any) {
 	for _, s := range signs {
 		lines = append(lines, terminal.Clean(string(s.Kind)), e.Message(s.Why)+": "+s.Subject)
