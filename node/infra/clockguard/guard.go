@@ -30,9 +30,9 @@ func (r reading) advanceTo(uptime time.Duration) time.Time {
 
 // jump is a step of the system clock that is neither corrected nor confirmed.
 type jump struct {
-	// Found is the system time at which the jump was detected.
-	Found  time.Time     `json:"found"`
-	Offset time.Duration `json:"offset"`
+	// DetectedAt is the system time at which the jump was detected.
+	DetectedAt time.Time     `json:"found"`
+	Offset     time.Duration `json:"offset"`
 }
 
 // Guard watches the system clock of one process. It is safe for concurrent use.
@@ -40,7 +40,7 @@ type Guard struct {
 	file   string
 	log    *slog.Logger
 	source source
-	saving sync.Mutex // keeps an older state from overwriting a newer one
+	saveMu sync.Mutex // keeps an older state from overwriting a newer one
 
 	mu      sync.Mutex
 	state   state
@@ -67,7 +67,7 @@ func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.observe()
-	if g.state.Jump != nil && !created.Before(g.state.Jump.Found.Add(-Tolerance)) {
+	if g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance)) {
 		return !now.Time.Before(deadline)
 	}
 	return !g.deadlineTime(now).Before(deadline)
@@ -149,7 +149,7 @@ func (g *Guard) noteJump(system, expected time.Time) {
 	if isNew {
 		g.log.Warn("the system clock has jumped, and nothing is deleted because of that; correct the clock, or run: fengsui clock confirm",
 			"system_time", system, "expected_time", expected)
-		g.state.Jump = &jump{Found: system, Offset: offset}
+		g.state.Jump = &jump{DetectedAt: system, Offset: offset}
 		g.unsaved = true
 	}
 	if offset < 0 {

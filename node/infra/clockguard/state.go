@@ -116,8 +116,8 @@ func (g *Guard) saveOrWarn() {
 
 // Save writes the state to its file.
 func (g *Guard) Save() error {
-	g.saving.Lock()
-	defer g.saving.Unlock()
+	g.saveMu.Lock()
+	defer g.saveMu.Unlock()
 
 	g.mu.Lock()
 	now := g.observe()
