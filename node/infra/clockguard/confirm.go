@@ -47,6 +47,7 @@ func (g *Guard) Status() ClockStatus {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.observe()
+	// Anchor is the last trusted time. Advancing it by the monotonic uptime gives the time that the clock should show.
 	status := ClockStatus{System: now.Time, Expected: g.state.Anchor.advanceTo(now.Uptime)}
 	if !g.parent.Time.IsZero() {
 		status.Parent = g.parent.advanceTo(now.Uptime)
@@ -126,6 +127,8 @@ func (g *Guard) confirmJump(now reading, by string) {
 	g.accept(now)
 }
 
+// isAheadOfParent reports whether this clock leads the parent site's by more than Tolerance, beyond any lead that an
+// operator has accepted.
 func (g *Guard) isAheadOfParent(now reading) bool {
 	if g.parent.Time.IsZero() {
 		return false

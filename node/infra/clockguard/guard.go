@@ -12,8 +12,8 @@ const (
 	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown
 	// cannot be measured.
 	MaxDowntime = 12 * time.Hour
-	// anchorLifetime keeps many small steps of the clock from adding up to a jump unnoticed, and still follows its
-	// ordinary drift.
+	// anchorLifetime is how long the anchor (the last trusted reading) is kept before it is renewed. That keeps many
+	// small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
 	anchorLifetime = 24 * time.Hour
 )
 
@@ -143,6 +143,8 @@ func (g *Guard) observe() reading {
 	return now
 }
 
+// noteJump records that the system time differs from the expected time. An offset within Tolerance of the recorded one
+// counts as the same jump.
 func (g *Guard) noteJump(system, expected time.Time) {
 	offset := system.Sub(expected)
 	isNew := g.state.Jump == nil || (offset-g.state.Jump.Offset).Abs() > Tolerance
