@@ -72,13 +72,15 @@ func Classify(a netip.Addr) Class {
 
 // embeddedIPv4 returns the IPv4 addresses to which a packet for a Transition address may be forwarded.
 func embeddedIPv4(a netip.Addr) []netip.Addr {
-	b := a.As16()
-	fromBytes := func(i, j, k, l int) netip.Addr { return netip.AddrFrom4([4]byte{b[i], b[j], b[k], b[l]}) }
+	addrBytes := a.As16()
+	fromBytes := func(i, j, k, l int) netip.Addr {
+		return netip.AddrFrom4([4]byte{addrBytes[i], addrBytes[j], addrBytes[k], addrBytes[l]})
+	}
 	switch {
 	case is6to4(a):
 		return []netip.Addr{fromBytes(2, 3, 4, 5)}
 	case isTeredo(a): // the server, and the client with its bits inverted
-		return []netip.Addr{fromBytes(4, 5, 6, 7), netip.AddrFrom4([4]byte{^b[12], ^b[13], ^b[14], ^b[15]})}
+		return []netip.Addr{fromBytes(4, 5, 6, 7), netip.AddrFrom4([4]byte{^addrBytes[12], ^addrBytes[13], ^addrBytes[14], ^addrBytes[15]})}
 	case isLocalNAT64(a):
 		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
 		// translator would forward.
