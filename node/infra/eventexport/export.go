@@ -97,6 +97,7 @@ func (t *tableWriter) Write(page []map[string]string) error {
 		return nil
 	}
 	if t.columns == nil {
+		// The fields of the first page become the columns.
 		t.columnIndex = map[string]int{}
 		for _, e := range page {
 			for name := range e {
