@@ -41,12 +41,12 @@ type index struct {
 }
 
 type template struct {
-	id, text string
-	fixed    []string // the literal text around the verbs
-	size     int      // total length of the fixed text
-	typed    int      // number of verbs with an entry in verbRegexps
-	params   []int    // the argument index of each verb
-	pattern  func() *regexp.Regexp
+	id, translation string
+	fixed           []string // the literal text around the verbs
+	fixedLen        int      // total length of the fixed text
+	typedVerbs      int      // number of verbs with an entry in verbRegexps
+	argIndexes      []int    // the argument index of each verb
+	pattern         func() *regexp.Regexp
 }
 
 var chinese = sync.OnceValue(func() *index {
@@ -63,7 +63,7 @@ func newIndex(entries []Entry) *index {
 		}
 	}
 	for _, list := range c.templates {
-		slices.SortStableFunc(list, func(a, b *template) int { return cmp.Or(b.size-a.size, b.typed-a.typed) })
+		slices.SortStableFunc(list, func(a, b *template) int { return cmp.Or(b.fixedLen-a.fixedLen, b.typedVerbs-a.typedVerbs) })
 	}
 	return c
 }
@@ -113,11 +113,11 @@ func newTemplate(e Entry) *template {
 	if len(verbs) == 0 || e.Context == "" && letters < lettersMin {
 		return nil
 	}
-	t := &template{id: e.ID, text: e.Text, fixed: fixed, size: len(all)}
+	t := &template{id: e.ID, translation: e.Text, fixed: fixed, fixedLen: len(all)}
 	for _, v := range verbs {
-		t.params = append(t.params, v.arg)
+		t.argIndexes = append(t.argIndexes, v.arg)
 		if verbRegexps[v.letter] != "" {
-			t.typed++
+			t.typedVerbs++
 		}
 	}
 	t.pattern = sync.OnceValue(func() *regexp.Regexp {
@@ -155,8 +155,8 @@ func (in *index) match(context, text string) (*template, []string) {
 		if found == nil {
 			continue
 		}
-		params := make([]string, slices.Max(t.params)+1)
-		for i, arg := range t.params {
+		params := make([]string, slices.Max(t.argIndexes)+1)
+		for i, arg := range t.argIndexes {
 			params[arg] = found[i+1]
 		}
 		if !t.spansMessages(params) {
@@ -172,13 +172,13 @@ func (in *index) match(context, text string) (*template, []string) {
 // spansMessages reports whether the format begins with a verb whose parameter has absorbed preceding, joined messages.
 // Those must be split off and translated first.
 func (t *template) spansMessages(params []string) bool {
-	return t.fixed[0] == "" && len(splitPoints(params[t.params[0]])) > 0
+	return t.fixed[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
 }
 
 // fill formats the translation with params. Parameters that it prints with %w or %v are passed through inner, and the
 // others are used unchanged.
 func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
-	fixed, verbs := splitFormat(t.text)
+	fixed, verbs := splitFormat(t.translation)
 	var b strings.Builder
 	for i, v := range verbs {
 		b.WriteString(fixed[i])
