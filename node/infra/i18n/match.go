@@ -35,11 +35,13 @@ func Match(text string) (Parsed, bool) {
 
 type key struct{ context, id string }
 
+// index holds a catalogue's translations: by exact text, and as templates for messages with parameters.
 type index struct {
 	exact     map[key]string
 	templates map[string][]*template // by context, longest fixed text first
 }
 
+// template is a catalogue entry whose English format, id, can be recognized in a message that was formatted with it.
 type template struct {
 	id, translation string
 	fixed           []string // the literal text around the verbs
