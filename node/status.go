@@ -109,7 +109,7 @@ func (s status) Health(ctx context.Context) (api.Health, error) {
 // services too.
 func (n *Node) restarts() (list []api.Restart) {
 	for name, p := range n.Lifecycle.Restarts() {
-		list = append(list, api.Restart{Service: name, Times: p.Count, Last: p.Last, Reason: p.Why})
+		list = append(list, api.Restart{Service: name, Times: p.Count, Last: p.Last, Reason: p.LastError})
 	}
 	if times := n.mesh.Link.Stats().HandlerPanics; times > 0 {
 		list = append(list, api.Restart{Service: "sessions", Times: times, Reason: "see the log"})

@@ -46,9 +46,9 @@ type Runner struct {
 
 // Restart counts the panics of one service.
 type Restart struct {
-	Count uint64
-	Last  time.Time
-	Why   string
+	Count     uint64
+	Last      time.Time
+	LastError string
 }
 
 type runningService struct {
@@ -137,7 +137,7 @@ func (r *Runner) Catch(name string, run func() error) error {
 		"panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), Why: p.Error()}
+	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
 	return err
 }
 
