@@ -19,9 +19,9 @@ type limitValue struct {
 // limitKeys returns one key for each configurable limit.
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
-		doc := l.What.EN + "; 0 = by the machine"
+		doc := l.Description.EN + "; 0 = by the machine"
 		if l.Constant {
-			doc = l.What.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
+			doc = l.Description.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
 		}
 		list = append(list, key[Config]{
 			path: l.Key,

@@ -103,7 +103,7 @@ func limitsPage(l language) string {
 		columns := row(text.subjectHeading, text.key, text.value, text.metric, text.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
 		for _, limit := range list {
-			subject := localize(limit.What)
+			subject := localize(limit.Description)
 			value := localize(limit.Default)
 			if len(limit.Files) > 0 {
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
@@ -118,7 +118,7 @@ func limitsPage(l language) string {
 			} else if value == "" {
 				value = formatAmount(limit, limit.Value)
 			}
-			row(subject, inlineCode(limit.Key), value, inlineCode(limit.Metric), localize(limit.Lost))
+			row(subject, inlineCode(limit.Key), value, inlineCode(limit.Metric), localize(limit.WhenReached))
 		}
 	}
 	settable := limits.Settable()

@@ -58,9 +58,9 @@ func TestEveryLimitIsListed(t *testing.T) {
 	for _, l := range languages() {
 		page := limitsPage(l)
 		for _, one := range append(limits.Others(), settable[:]...) {
-			what := map[string]string{"en": one.What.EN, "zh": one.What.ZH}[l.code]
+			what := map[string]string{"en": one.Description.EN, "zh": one.Description.ZH}[l.code]
 			if !strings.Contains(page, "\n| "+what) || one.Key != "" && !strings.Contains(page, "| `"+one.Key+"` |") {
-				t.Errorf("%s: %s is missing", l.code, one.What.EN)
+				t.Errorf("%s: %s is missing", l.code, one.Description.EN)
 			}
 		}
 		if !strings.Contains(page, " | 2,000,000 | ") || !strings.Contains(page, " | 800 MiB | ") {

@@ -20,10 +20,10 @@ type Text struct{ EN, ZH string }
 // Limit describes one limit.
 type Limit struct {
 	Key string // in the configuration; "" for a constant
-	// What describes the limited resource, and Lost describes the effect of exceeding the limit.
-	What, Lost Text
-	Metric     string   // "" if there is none
-	Files      []string // the files and folders of the data directory that it bounds
+	// Description describes the limited resource, and WhenReached describes the effect of exceeding the limit.
+	Description, WhenReached Text
+	Metric                   string   // "" if there is none
+	Files                    []string // the files and folders of the data directory that it bounds
 
 	Value   int64  // the default; the largest one if it depends on the machine
 	Bytes   bool   // the unit is bytes rather than a count

@@ -52,12 +52,12 @@ func TestRowsAgreeWithTheCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, l := range all() {
-		if slices.Contains([]string{l.What.EN, l.What.ZH, l.Lost.EN, l.Lost.ZH}, "") ||
+		if slices.Contains([]string{l.Description.EN, l.Description.ZH, l.WhenReached.EN, l.WhenReached.ZH}, "") ||
 			l.Value == 0 && (l.Default.EN == "" || l.Default.ZH == "") {
 			t.Errorf("%+v is incomplete", l)
 		}
 		if l.Metric != "" && !slices.Contains(strings.Fields(string(metrics)), l.Metric) {
-			t.Errorf("%s: there is no metric %s", l.What.EN, l.Metric)
+			t.Errorf("%s: there is no metric %s", l.Description.EN, l.Metric)
 		}
 		if l.Source == "" {
 			continue

@@ -7,142 +7,142 @@ func Others() []Limit { return slices.Concat(withOwnKeys(), fixedFiles(), fixedT
 
 func withOwnKeys() []Limit {
 	return []Limit{{
-		Key:    "limits.free_disk",
-		Bytes:  true,
-		Value:  256 << 20,
-		Source: "node.diskFailBytes",
-		Metric: "fengsui_disk_free_bytes",
-		Files:  []string{"state", "cases.db"},
-		What:   Text{"free disk that the ledger needs", "记录库所需的磁盘剩余空间"},
-		Lost: Text{
+		Key:         "limits.free_disk",
+		Bytes:       true,
+		Value:       256 << 20,
+		Source:      "node.diskFailBytes",
+		Metric:      "fengsui_disk_free_bytes",
+		Files:       []string{"state", "cases.db"},
+		Description: Text{"free disk that the ledger needs", "记录库所需的磁盘剩余空间"},
+		WhenReached: Text{
 			"The ledger accepts nothing new, and alerts wait on disk. Nothing is deleted.",
 			"记录库不再接受新内容，告警在磁盘上等待。不删除任何数据。",
 		},
 	}, {
-		Key:    "limits.raft_log",
-		Bytes:  true,
-		Value:  192 << 20,
-		Metric: "fengsui_ledger_log_bytes",
-		Files:  []string{"raft"},
-		What:   Text{"disk for the Raft log, without its two snapshots", "Raft 日志所用的磁盘空间，不含两份快照"},
-		Lost: Text{
+		Key:         "limits.raft_log",
+		Bytes:       true,
+		Value:       192 << 20,
+		Metric:      "fengsui_ledger_log_bytes",
+		Files:       []string{"raft"},
+		Description: Text{"disk for the Raft log, without its two snapshots", "Raft 日志所用的磁盘空间，不含两份快照"},
+		WhenReached: Text{
 			"A snapshot replaces the older two thirds. Nothing is lost; a node that is further behind gets the snapshot.",
 			"较旧的三分之二由快照代替。不丢失数据；落后更多的节点改为接收快照。",
 		},
 	}, {
-		Key:     "history.quota",
-		Default: Text{"70 % of the volume", "卷容量的 70%"},
-		Metric:  "fengsui_history_bytes",
-		Files:   []string{"archive"},
-		What:    Text{"disk for archived records", "归档记录所用的磁盘空间"},
-		Lost: Text{
+		Key:         "history.quota",
+		Default:     Text{"70 % of the volume", "卷容量的 70%"},
+		Metric:      "fengsui_history_bytes",
+		Files:       []string{"archive"},
+		Description: Text{"disk for archived records", "归档记录所用的磁盘空间"},
+		WhenReached: Text{
 			"Health warns from 80 %. From 95 % the least urgent records are deleted.",
 			"用到 80% 时健康检查告警，95% 起删除最不紧要的记录。",
 		},
 	}, {
-		Key:     "store.quota",
-		Default: Text{"the volume, less 1 GiB", "卷容量减 1 GiB"},
-		Metric:  "fengsui_events_waiting",
-		Files:   []string{"store"},
-		What:    Text{"disk for the event store", "事件存储所用的磁盘空间"},
-		Lost: Text{
+		Key:         "store.quota",
+		Default:     Text{"the volume, less 1 GiB", "卷容量减 1 GiB"},
+		Metric:      "fengsui_events_waiting",
+		Files:       []string{"store"},
+		Description: Text{"disk for the event store", "事件存储所用的磁盘空间"},
+		WhenReached: Text{
 			"Health warns from 80 %. Nothing is deleted early; new events wait in the journal.",
 			"用到 80% 时健康检查告警。不提前删除数据，新事件暂存在事件缓冲中。",
 		},
 	}, {
-		Key:    "limits.events",
-		Bytes:  true,
-		Value:  4 << 30,
-		Source: "node/storage/eventstore/wal.BytesDefault",
-		Metric: "fengsui_event_journal_bytes",
-		Files:  []string{"events"},
-		What:   Text{"disk for events that wait for the store", "等待写入事件存储的事件所用的磁盘空间"},
-		Lost:   Text{"Senders that can wait do so. Other events are dropped and counted.", "能等待的发送方会等待，其余事件被丢弃并计数。"},
+		Key:         "limits.events",
+		Bytes:       true,
+		Value:       4 << 30,
+		Source:      "node/storage/eventstore/wal.BytesDefault",
+		Metric:      "fengsui_event_journal_bytes",
+		Files:       []string{"events"},
+		Description: Text{"disk for events that wait for the store", "等待写入事件存储的事件所用的磁盘空间"},
+		WhenReached: Text{"Senders that can wait do so. Other events are dropped and counted.", "能等待的发送方会等待，其余事件被丢弃并计数。"},
 	}, {
-		Key:    "limits.alert_queue",
-		Value:  8192,
-		Source: "node/storage/ingest.QueueDefault",
-		Metric: "fengsui_intake_queued",
-		What:   Text{"alerts in memory that wait to be committed", "内存中等待提交的告警"},
-		Lost: Text{
+		Key:         "limits.alert_queue",
+		Value:       8192,
+		Source:      "node/storage/ingest.QueueDefault",
+		Metric:      "fengsui_intake_queued",
+		Description: Text{"alerts in memory that wait to be committed", "内存中等待提交的告警"},
+		WhenReached: Text{
 			"Alerts that reach neither the ledger nor the disk in time are dropped and counted.",
 			"来不及提交或写入磁盘的告警被丢弃并计数。",
 		},
 	}, {
-		Key:    "limits.spool",
-		Bytes:  true,
-		Value:  1 << 30,
-		Source: "node/storage/ingest.SpoolBytesDefault",
-		Metric: "fengsui_intake_spooled",
-		Files:  []string{"spool", "spool-format1"},
-		What:   Text{"disk for alerts that wait for a quorum", "多数节点不可用时暂存告警的磁盘空间"},
-		Lost:   Text{"Alerts are dropped and counted.", "告警被丢弃并计数。"},
+		Key:         "limits.spool",
+		Bytes:       true,
+		Value:       1 << 30,
+		Source:      "node/storage/ingest.SpoolBytesDefault",
+		Metric:      "fengsui_intake_spooled",
+		Files:       []string{"spool", "spool-format1"},
+		Description: Text{"disk for alerts that wait for a quorum", "多数节点不可用时暂存告警的磁盘空间"},
+		WhenReached: Text{"Alerts are dropped and counted.", "告警被丢弃并计数。"},
 	}, {
-		Key:     "limits.traffic_memory",
-		Default: Text{"1/32 of the memory, 128 MiB to 4 GiB", "内存的 1/32，128 MiB 至 4 GiB"},
-		Metric:  "fengsui_traffic_memory_bytes",
-		What:    Text{"memory for the traffic being read", "流量检测所用的内存"},
-		Lost: Text{
+		Key:         "limits.traffic_memory",
+		Default:     Text{"1/32 of the memory, 128 MiB to 4 GiB", "内存的 1/32，128 MiB 至 4 GiB"},
+		Metric:      "fengsui_traffic_memory_bytes",
+		Description: Text{"memory for the traffic being read", "流量检测所用的内存"},
+		WhenReached: Text{
 			"The largest flows lose their unfinished transactions, then the inspection of their remaining payload. Health warns.",
 			"占用最多的会话先放弃未完成的事务，仍不够则不再检测其后续载荷。健康检查告警。",
 		},
 	}, {
 		Key: "limits.workers", Default: Text{"by the cores", "按处理器核数"}, Metric: "fengsui_capture_dropped_total",
-		What: Text{"goroutines that inspect packets", "检测报文的工作协程"},
-		Lost: Text{"Packets that they cannot keep up with are dropped and counted.", "来不及处理的报文被丢弃并计数。"},
+		Description: Text{"goroutines that inspect packets", "检测报文的工作协程"},
+		WhenReached: Text{"Packets that they cannot keep up with are dropped and counted.", "来不及处理的报文被丢弃并计数。"},
 	}, {
-		Key:     "evidence.bytes",
-		Default: Text{"5 % of the volume, 1 to 4 GiB", "卷容量的 5%，1 至 4 GiB"},
-		Metric:  "fengsui_evidence_bytes",
-		Files:   []string{"evidence"},
-		What:    Text{"disk for the packets of alerts", "告警报文所用的磁盘空间"},
-		Lost: Text{
+		Key:         "evidence.bytes",
+		Default:     Text{"5 % of the volume, 1 to 4 GiB", "卷容量的 5%，1 至 4 GiB"},
+		Metric:      "fengsui_evidence_bytes",
+		Files:       []string{"evidence"},
+		Description: Text{"disk for the packets of alerts", "告警报文所用的磁盘空间"},
+		WhenReached: Text{
 			"Files are deleted from the lowest level, but no incident's and no open group's first. Then new alerts get none.",
 			"从最低级别开始删除文件，但不删除事件的文件和未办结告警组的首个文件；此后新告警不再留存报文。",
 		},
 	}, {
 		Key: "evidence.files", Default: Text{"as many as fit", "按空间大小"}, Metric: "fengsui_evidence_files",
-		What: Text{"files with the packets of alerts", "告警报文的文件数"},
-		Lost: Text{"As for `evidence.bytes`.", "同 `evidence.bytes`。"},
+		Description: Text{"files with the packets of alerts", "告警报文的文件数"},
+		WhenReached: Text{"As for `evidence.bytes`.", "同 `evidence.bytes`。"},
 	}, {
 		Key: "files.store_bytes", Bytes: true, Value: 2 << 30, Metric: "fengsui_file_store_bytes",
-		What: Text{"disk for files extracted from traffic", "从流量中还原的文件所用的磁盘空间"},
-		Lost: Text{
+		Description: Text{"disk for files extracted from traffic", "从流量中还原的文件所用的磁盘空间"},
+		WhenReached: Text{
 			"The oldest files are deleted, also beyond `files.store_files`.",
 			"删除最旧的文件，超过 `files.store_files` 时同样如此。",
 		},
 	}, {
-		Key:    "backup.quota",
-		Bytes:  true,
-		Value:  10 << 30,
-		Metric: "fengsui_child_backup_bytes",
-		Files:  []string{"backups"},
-		What:   Text{"disk for the last three backups of each child", "每个下级最近三份备份所用的磁盘空间"},
-		Lost:   Text{"A backup that does not fit is refused, and the child's health warns.", "放不下的备份被拒绝，该下级的健康检查告警。"},
+		Key:         "backup.quota",
+		Bytes:       true,
+		Value:       10 << 30,
+		Metric:      "fengsui_child_backup_bytes",
+		Files:       []string{"backups"},
+		Description: Text{"disk for the last three backups of each child", "每个下级最近三份备份所用的磁盘空间"},
+		WhenReached: Text{"A backup that does not fit is refused, and the child's health warns.", "放不下的备份被拒绝，该下级的健康检查告警。"},
 	}}
 }
 
 func fixedFiles() []Limit {
 	return []Limit{{
-		Default: Text{"until 1.5 GiB of the volume is free", "至卷剩余 1.5 GiB"},
-		Metric:  "fengsui_log_copy_bytes",
-		Files:   []string{"copies"},
-		What:    Text{"copies of logs", "日志副本"},
-		Lost:    Text{"New logs have one copy, and health warns.", "新日志只有一份，健康检查告警。"},
+		Default:     Text{"until 1.5 GiB of the volume is free", "至卷剩余 1.5 GiB"},
+		Metric:      "fengsui_log_copy_bytes",
+		Files:       []string{"copies"},
+		Description: Text{"copies of logs", "日志副本"},
+		WhenReached: Text{"New logs have one copy, and health warns.", "新日志只有一份，健康检查告警。"},
 	}, {
 		Value: 64, Source: "node/storage/datadir.asideMax", Metric: "fengsui_damaged_files", Files: []string{"damaged"},
-		What: Text{"damaged files that were put aside", "已隔离的损坏文件"},
-		Lost: Text{"The oldest are deleted.", "删除最旧的文件。"},
+		Description: Text{"damaged files that were put aside", "已隔离的损坏文件"},
+		WhenReached: Text{"The oldest are deleted.", "删除最旧的文件。"},
 	}, {
 		Value: 2, Files: []string{"releases"},
-		What: Text{"programs from upgrade bundles", "升级包中的程序"},
-		Lost: Text{"An upgrade deletes all but the running one.", "升级时删除正在运行的程序以外的版本。"},
+		Description: Text{"programs from upgrade bundles", "升级包中的程序"},
+		WhenReached: Text{"An upgrade deletes all but the running one.", "升级时删除正在运行的程序以外的版本。"},
 	}, {
-		Default: Text{"the longer of `history.days` and `store.logs`", "`history.days` 和 `store.logs` 中较长者"},
-		Metric:  "fengsui_input_positions",
-		Files:   []string{"positions"},
-		What:    Text{"read positions of inputs", "日志输入的读取位置"},
-		Lost: Text{
+		Default:     Text{"the longer of `history.days` and `store.logs`", "`history.days` 和 `store.logs` 中较长者"},
+		Metric:      "fengsui_input_positions",
+		Files:       []string{"positions"},
+		Description: Text{"read positions of inputs", "日志输入的读取位置"},
+		WhenReached: Text{
 			"Those of a removed input are deleted once the node has run for so long without it. Added again after that, it begins anew. " +
 				"Those of a configured input always stay, and so do those that no input has used since an upgrade from a release without this limit.",
 			"输入删除后，节点累计运行满此时长即删除其位置文件；此后再添加该输入会重新开始读取。已配置的输入的位置始终保留；从没有此上限的版本升级后未被任何输入用过的文件也会保留。",
@@ -155,26 +155,26 @@ func fixedFiles() []Limit {
 			"nodes.json", "known-addresses", "backups.json", "clock.json", "new-site",
 			"format", "starts", "lock", "inventory", "spare", "fengsui.sock",
 		},
-		What: Text{"configuration, keys and bookkeeping", "配置、密钥和管理信息"},
-		Lost: Text{"They are rewritten in place, and do not accumulate.", "原地重写，不会累积。"},
+		Description: Text{"configuration, keys and bookkeeping", "配置、密钥和管理信息"},
+		WhenReached: Text{"They are rewritten in place, and do not accumulate.", "原地重写，不会累积。"},
 	}}
 }
 
 func fixedTables() []Limit {
 	return []Limit{{
 		Value: 1 << 16, Source: "analyze/signature.hostsTaggedMax",
-		What: Text{"hosts tagged by signatures", "被特征规则标记的主机"},
-		Lost: Text{
+		Description: Text{"hosts tagged by signatures", "被特征规则标记的主机"},
+		WhenReached: Text{
 			"Further hosts are not tagged. Only programs that use `analyze/signature` fill this table: a node does not act on `tag`, so it has no key or metric for it.",
 			"不再标记更多主机。只有使用 `analyze/signature` 的程序会用到此表；节点不执行 `tag`，因此没有相应的配置项和指标。",
 		},
 	}, {
-		Value:  64 << 20,
-		Bytes:  true,
-		Source: "node/soc/unitalerts.defaultMaxBytes",
-		Metric: "fengsui_unit_alerts_bytes",
-		What:   Text{"memory for the alert lists of units", "各单位告警列表所用的内存"},
-		Lost: Text{
+		Value:       64 << 20,
+		Bytes:       true,
+		Source:      "node/soc/unitalerts.defaultMaxBytes",
+		Metric:      "fengsui_unit_alerts_bytes",
+		Description: Text{"memory for the alert lists of units", "各单位告警列表所用的内存"},
+		WhenReached: Text{
 			"The unit with the most alerts does not see its oldest, and its page says so. They stay in the ledger.",
 			"告警最多的单位看不到其最早的告警，页面会给出提示。这些告警仍保存在记录库中。",
 		},
@@ -186,59 +186,59 @@ func replicated() []Limit {
 	refused := Text{"Further ones are refused.", "拒绝新增。"}
 	oldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
 	list := []Limit{{
-		Bytes:  true,
-		Value:  256 << 20,
-		Source: "node/storage/lwwstore.lowerSiteQuotaBytes",
-		Metric: "fengsui_shelf_refused_total",
-		What:   Text{"observations of one site below", "一个下级站点的观测数据"},
-		Lost:   Text{"Further ones are refused, and health warns.", "拒绝新增，健康检查告警。"},
+		Bytes:       true,
+		Value:       256 << 20,
+		Source:      "node/storage/lwwstore.lowerSiteQuotaBytes",
+		Metric:      "fengsui_shelf_refused_total",
+		Description: Text{"observations of one site below", "一个下级站点的观测数据"},
+		WhenReached: Text{"Further ones are refused, and health warns.", "拒绝新增，健康检查告警。"},
 	}, {
 		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: rows,
-		What: Text{"hosts with known software or vulnerabilities", "已知软件或漏洞的主机"},
-		Lost: Text{
+		Description: Text{"hosts with known software or vulnerabilities", "已知软件或漏洞的主机"},
+		WhenReached: Text{
 			"Further ones are refused. From half of it, or after 90 days, what only traffic and banners showed of a dropped machine is deleted. " +
 				"Results of scanners and agents stay, and so does what has a ticket or a decision.",
 			"拒绝新增。对已不在主机列表中的主机，仅从流量和服务标识得到的记录在达到一半起或 90 天后删除。扫描器和主机代理的结果，以及有工单或处理决定的漏洞始终保留。",
 		},
 	}, {
-		Value:  2_000_000,
-		Source: "node/feature/vulnmgmt.vulnerabilitiesMax",
-		Metric: "fengsui_weaknesses_dropped_total",
-		What:   Text{"vulnerabilities", "漏洞"},
-		Lost:   refused,
+		Value:       2_000_000,
+		Source:      "node/feature/vulnmgmt.vulnerabilitiesMax",
+		Metric:      "fengsui_weaknesses_dropped_total",
+		Description: Text{"vulnerabilities", "漏洞"},
+		WhenReached: refused,
 	}, {
 		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: rows,
-		What: Text{"data assets", "数据资产"}, Lost: refused,
+		Description: Text{"data assets", "数据资产"}, WhenReached: refused,
 	}, {
 		Value: 20_000, Source: "node/feature/hosts.hostsMax", Metric: rows,
-		What: Text{"hosts with an agent", "装有代理的主机"}, Lost: refused,
+		Description: Text{"hosts with an agent", "装有代理的主机"}, WhenReached: refused,
 	}, {
 		Value: 10_000, Source: "node/feature/website.websitesMax", Metric: rows,
-		What: Text{"monitored websites", "监测的网站"}, Lost: refused,
+		Description: Text{"monitored websites", "监测的网站"}, WhenReached: refused,
 	}, {
 		Value: 20_000, Source: "node/feature/threatintel.sightingsMax", Metric: rows,
-		What: Text{"indicators with hits in 180 days", "180 天内有命中的情报指标"},
-		Lost: Text{"Those without a hit for longest lose their count.", "最久没有命中的指标丢失计数。"},
+		Description: Text{"indicators with hits in 180 days", "180 天内有命中的情报指标"},
+		WhenReached: Text{"Those without a hit for longest lose their count.", "最久没有命中的指标丢失计数。"},
 	}, {
 		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: rows,
-		What: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, Lost: oldest,
+		Description: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, WhenReached: oldest,
 	}, {
 		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: rows,
-		What: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
-		Lost: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},
+		Description: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
+		WhenReached: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},
 	}, {
 		Value: 50_000, Source: "node/soc/directory.assetsMax", Metric: "fengsui_registered_assets",
-		What: Text{"registered assets", "已登记的资产"}, Lost: refused,
+		Description: Text{"registered assets", "已登记的资产"}, WhenReached: refused,
 	}, {
 		Value: 10_000, Source: "node/auth/user.accountsMax", Metric: "fengsui_account_numbers_used",
-		What: Text{"user accounts", "用户账号"},
-		Lost: Text{
+		Description: Text{"user accounts", "用户账号"},
+		WhenReached: Text{
 			"Further ones are refused. Numbers are never reused, and a restore skips some.",
 			"拒绝新增。账号编号不会重用，从备份恢复时会跳过一部分编号。",
 		},
 	}, {
 		Value: 20_000, Source: "node/soc/notify.noticesMax", Metric: "fengsui_notices",
-		What: Text{"notifications", "通知"}, Lost: oldest,
+		Description: Text{"notifications", "通知"}, WhenReached: oldest,
 	}}
 	for i := range list {
 		list[i].Shared = true
