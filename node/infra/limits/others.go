@@ -5,6 +5,7 @@ import "slices"
 // Others returns the limits that have keys of their own, and the constants.
 func Others() []Limit { return slices.Concat(withOwnKeys(), fixedFiles(), fixedTables(), replicated()) }
 
+// withOwnKeys returns the limits that are set by their own configuration key, rather than through a Set.
 func withOwnKeys() []Limit {
 	return []Limit{{
 		Key:         "limits.free_disk",
@@ -122,6 +123,7 @@ func withOwnKeys() []Limit {
 	}}
 }
 
+// fixedFiles returns the limits on files that have no configuration key.
 func fixedFiles() []Limit {
 	return []Limit{{
 		Default:     Text{"until 1.5 GiB of the volume is free", "至卷剩余 1.5 GiB"},
@@ -160,6 +162,7 @@ func fixedFiles() []Limit {
 	}}
 }
 
+// fixedTables returns the constant limits on tables in memory.
 func fixedTables() []Limit {
 	return []Limit{{
 		Value: 1 << 16, Source: "analyze/signature.hostsTaggedMax",
@@ -181,6 +184,7 @@ func fixedTables() []Limit {
 	}}
 }
 
+// replicated returns the constant limits on data that the site's nodes share.
 func replicated() []Limit {
 	const rows = "fengsui_observation_items"
 	refused := Text{"Further ones are refused.", "拒绝新增。"}
