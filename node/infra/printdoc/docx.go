@@ -26,8 +26,8 @@ type docxRenderer struct {
 func twips(points float64) int { return int(math.Round(points * 20)) }
 
 func wordPart(name, kind, element, content string) ooxml.File {
-	const spaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
-	return ooxml.File{Name: name, Kind: kind, Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", element, spaces, content)}
+	const namespaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
+	return ooxml.File{Name: name, Kind: kind, Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", element, namespaces, content)}
 }
 
 func writeDOCX(d *Document) ([]byte, error) {
@@ -134,14 +134,14 @@ func (r *docxRenderer) grid(g *grid) {
 
 func (r *docxRenderer) row(g *grid, cells []string, head bool) {
 	r.body.WriteString("<w:tr>")
-	under := ""
+	bottomBorder := ""
 	if head {
 		r.body.WriteString("<w:trPr><w:tblHeader/></w:trPr>")
-		under = "<w:tcBorders>" + borders(0, 0.5, "bottom") + "</w:tcBorders>"
+		bottomBorder = "<w:tcBorders>" + borders(0, 0.5, "bottom") + "</w:tcBorders>"
 	}
 	for i, text := range cells {
 		fmt.Fprintf(&r.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`,
-			twips(g.widths[i]), under)
+			twips(g.widths[i]), bottomBorder)
 		r.paragraph(text, g.style(i, head))
 		r.body.WriteString("</w:tc>")
 	}

@@ -8,20 +8,20 @@ import (
 
 // pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area.
 type pdfRenderer struct {
-	doc     *Document
-	content []*bytes.Buffer
-	y       float64
-	fonts   fontSet
+	doc   *Document
+	pages []*bytes.Buffer
+	y     float64
+	fonts fontSet
 }
 
 // draw appends PDF operators to the current page. PDF's y axis points up, so callers negate y.
 func (p *pdfRenderer) draw(format string, args ...any) {
-	fmt.Fprintf(p.content[len(p.content)-1], format+"\n", args...)
+	fmt.Fprintf(p.pages[len(p.pages)-1], format+"\n", args...)
 }
 
 // newPage begins a page.
 func (p *pdfRenderer) newPage() {
-	p.content = append(p.content, new(bytes.Buffer))
+	p.pages = append(p.pages, new(bytes.Buffer))
 	p.y = 0
 	// Move the origin to the top left corner of the type area.
 	p.draw("1 0 0 1 %.2f %.2f cm", areaLeft, pageHeight-areaTop)
@@ -36,10 +36,10 @@ func (p *pdfRenderer) newPage() {
 	}
 	// The page number is below the type area, at the right on odd pages and at the left on even ones.
 	number := style{size: 14, leading: 14}
-	if len(p.content)%2 == 1 {
+	if len(p.pages)%2 == 1 {
 		number.align = right
 	}
-	p.line(fmt.Sprintf("— %d —", len(p.content)), 14, areaHeight+7*mm-7, areaWidth-28, number)
+	p.line(fmt.Sprintf("— %d —", len(p.pages)), 14, areaHeight+7*mm-7, areaWidth-28, number)
 }
 
 // remainingHeight returns the height left on the page. The small tolerance keeps a rounding error from moving the last

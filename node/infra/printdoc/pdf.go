@@ -44,7 +44,7 @@ func writePDF(d *Document) ([]byte, error) {
 	tree := f.add("") // filled in below, because the page tree and its pages refer to each other
 	resources := f.add("<</Font<<%s>>>>", p.fonts.embed(f))
 	var kids []string
-	for _, content := range p.content {
+	for _, content := range p.pages {
 		kids = append(kids, f.add("<</Type/Page/Parent %s/Resources %s/Contents %s>>", tree, resources,
 			f.stream("", content.Bytes())))
 	}

@@ -137,8 +137,8 @@ func TestAPageHolds22LinesOf28(t *testing.T) {
 		p := &pdfRenderer{doc: &Document{}}
 		p.newPage()
 		p.paragraph(strings.Repeat("字", letters), style{size: textSize, leading: textLine})
-		if len(p.content) != want {
-			t.Errorf("%d letters take %d pages, want %d", letters, len(p.content), want)
+		if len(p.pages) != want {
+			t.Errorf("%d letters take %d pages, want %d", letters, len(p.pages), want)
 		}
 	}
 }
