@@ -100,6 +100,7 @@ func (p *pdfRenderer) paragraph(text string, s style) {
 	}
 }
 
+// rule draws a horizontal line across the type area, weight points thick. Colour 0 is black.
 func (p *pdfRenderer) rule(colour uint32, weight float64) {
 	p.box(0, p.y-weight/2, areaWidth, weight, colour)
 }
@@ -194,6 +195,7 @@ func (p *pdfRenderer) chart(c *Chart) {
 			colour = red
 			label(b.String(), i, p.y)
 		}
+		// A bar fills the middle three quarters of its slot.
 		p.box((float64(i)+0.125)*step, baseline-height, 0.75*step, height, colour)
 	}
 	p.box(0, baseline, areaWidth, 0.5, 0)
