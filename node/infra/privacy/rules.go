@@ -9,48 +9,48 @@ import (
 	"fengsui/capture/event"
 )
 
-// Where is a destination of data that leaves the site.
-type Where uint8
+// Destination is a destination of data that leaves the site.
+type Destination uint8
 
 // The destinations.
 const (
-	Answers Where = iota // answers to queries from sites above
-	Sharing              // sharing with other systems
-	Exports              // exported files
+	Answers Destination = iota // answers to queries from sites above
+	Sharing                    // sharing with other systems
+	Exports                    // exported files
 	numDestinations
 )
 
-// whereNames holds the name of each destination in rules. It is read-only.
-var whereNames = [numDestinations]string{"answers", "sharing", "exports"}
+// destinationNames holds the name of each destination in rules. It is read-only.
+var destinationNames = [numDestinations]string{"answers", "sharing", "exports"}
 
 // String returns the destination's name.
-func (w Where) String() string { return whereNames[min(w, numDestinations-1)] }
+func (d Destination) String() string { return destinationNames[min(d, numDestinations-1)] }
 
-// ParseWhere returns the destination with the given name.
-func ParseWhere(s string) (Where, bool) {
-	i := slices.Index(whereNames[:], s)
-	return Where(max(i, 0)), i >= 0
+// ParseDestination returns the destination with the given name.
+func ParseDestination(s string) (Destination, bool) {
+	i := slices.Index(destinationNames[:], s)
+	return Destination(max(i, 0)), i >= 0
 }
 
-// How is the action that a rule applies to a value.
-type How uint8
+// Action is the action that a rule applies to a value.
+type Action uint8
 
 // The actions.
 const (
-	Keep How = iota // leave unchanged
-	Mask            // keep a small part, as usual for its kind: 138****5678
-	Hide            // remove entirely
-	Seal            // encrypt deterministically, so equal values stay equal
+	Keep Action = iota // leave unchanged
+	Mask               // keep a small part, as usual for its kind: 138****5678
+	Hide               // remove entirely
+	Seal               // encrypt deterministically, so equal values stay equal
 )
 
-// howNames holds the name of each action in rules. It is read-only.
-var howNames = [...]string{"keep", "mask", "hide", "seal"}
+// actionNames holds the name of each action in rules. It is read-only.
+var actionNames = [...]string{"keep", "mask", "hide", "seal"}
 
 // Rule is one line of the rules.
 type Rule struct {
 	Kind  Kind // None = the rule applies to Field
 	Field event.Name
-	How   How
+	How   Action
 	Where [numDestinations]bool
 }
 
@@ -102,18 +102,18 @@ func Parse(file, text string) (Rules, error) {
 			}
 		}
 		if len(words) == 1 {
-			return nil, errorAt(words[0], "say what becomes of %s: %s", words[0], strings.Join(howNames[:], ", "))
+			return nil, errorAt(words[0], "say what becomes of %s: %s", words[0], strings.Join(actionNames[:], ", "))
 		}
-		how := slices.Index(howNames[:], words[1])
+		how := slices.Index(actionNames[:], words[1])
 		if how < 0 {
-			return nil, errorAt(words[1], "%q: want %s", words[1], strings.Join(howNames[:], ", "))
+			return nil, errorAt(words[1], "%q: want %s", words[1], strings.Join(actionNames[:], ", "))
 		}
-		r.How = How(how)
+		r.How = Action(how)
 		for _, word := range words[2:] {
-			w, ok := ParseWhere(word)
+			w, ok := ParseDestination(word)
 			if !ok {
 				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word,
-					strings.Join(whereNames[:], ", "))
+					strings.Join(destinationNames[:], ", "))
 			}
 			r.Where[w] = true
 		}
@@ -131,7 +131,7 @@ func Parse(file, text string) (Rules, error) {
 // OverriddenBy returns r followed by nearer, the rules of a site that is nearer in the tree. If nearer protects a kind,
 // no rule in r can expose a field of that kind.
 func (r Rules) OverriddenBy(nearer Rules) Rules {
-	var nearerAction [numKinds][numDestinations]How
+	var nearerAction [numKinds][numDestinations]Action
 	for _, n := range nearer {
 		for w, applies := range n.Where {
 			if applies && n.Kind != None {
@@ -153,9 +153,9 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 }
 
 // Transforms compiles the rules for one destination. seals are the site's own.
-func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
+func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 	out := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
-	transformFor := func(h How, k Kind) Transform {
+	transformFor := func(h Action, k Kind) Transform {
 		switch h {
 		case Mask:
 			return maskFor(k)

@@ -97,9 +97,9 @@ const (
 // Sealing encrypts the sensitive values of events for the store. It is not safe for concurrent use.
 type Sealing struct {
 	*Masker
-	seals *Seals
-	cache [classRaw + 1]map[string][]byte
-	keys  int // size of the key ring when the cache was filled
+	seals    *Seals
+	cache    [classRaw + 1]map[string][]byte
+	keyCount int // size of the key ring when the cache was filled
 }
 
 // Sealing returns a new Sealing.
@@ -132,8 +132,8 @@ func (s *Sealing) cachedTransform(k Kind) Transform {
 
 // Start begins an event, like Masker.Start. It clears the cache if the keys have changed.
 func (s *Sealing) Start(e *event.Event) {
-	if keys := s.seals.sealer.Keys(); keys != s.keys {
-		s.keys = keys
+	if keys := s.seals.sealer.Keys(); keys != s.keyCount {
+		s.keyCount = keys
 		for _, cache := range s.cache {
 			clear(cache)
 		}

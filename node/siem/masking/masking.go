@@ -99,7 +99,7 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 
 // TransformsFor returns a function that gives the current masking for an output, and so follows changes to the rules.
 // The extra rules are those of one forwarding target.
-func (s *Service) TransformsFor(output privacy.Where, extra ...privacy.Rule) func() *privacy.Transforms {
+func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rule) func() *privacy.Transforms {
 	type cacheEntry struct {
 		of   *privacy.Rules
 		ways *privacy.Transforms

@@ -38,7 +38,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 1, "at most one file of rules"); err != nil {
 		return err
 	}
-	where, ok := privacy.ParseWhere(*on)
+	where, ok := privacy.ParseDestination(*on)
 	if !ok {
 		return command.Usagef("--on %s: want answers, sharing or exports", *on)
 	}
