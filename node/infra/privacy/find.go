@@ -80,7 +80,8 @@ func nextCandidate(text []byte, i int) int {
 func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// matchNumber classifies the digits text[from:to], unless they are part of a longer word or number.
+// matchNumber classifies the digits text[from:to]. It skips them if they are part of a longer word, or of a number with
+// a decimal point.
 func matchNumber(list []match, text []byte, from, to int) []match {
 	if from > 0 &&
 		(isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
@@ -91,6 +92,7 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	if end < len(text) && text[end]|0x20 == 'x' {
 		end++
 	}
+	// Skip digits that are followed by more of a word, or by a decimal fraction.
 	if end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '_') ||
 		to+1 < len(text) && text[to] == '.' && isDigit(text[to+1]) {
 		return list
@@ -192,6 +194,8 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 		from--
 	}
 	key := strings.ToLower(string(text[from:end]))
+	// The name must denote a secret or end in "authorization". A quoted name may also be a secret field of a structured
+	// log.
 	if quoted := end < at && text[end] != ' '; !isSecretKey(key, text[at] != '=') &&
 		!strings.HasSuffix(key, "authorization") && !(quoted && isSecretField(key)) {
 		return list, 0

@@ -19,7 +19,7 @@ type Transforms struct {
 	drop      map[event.Name]bool      // fields that are omitted
 	dropKinds [numKinds]bool           // kinds whose fields are omitted
 	active    bool
-	forged    Transform // for input that imitates a sealed value
+	forged    Transform // for input that imitates a sealed (encrypted) value
 }
 
 // forField returns the transform for a whole field.
@@ -260,6 +260,7 @@ func (m *Masker) Event(e *event.Event) {
 		same := true
 		for j := i; j < end; j++ {
 			old := e.Raw(&fields[j])
+			// Format a non-text value as text if it has a transform or is in a custom field.
 			if old == nil && (m.transforms.forField(name) != nil || !name.Known()) {
 				old = e.AppendValue(nil, &fields[j])
 			}

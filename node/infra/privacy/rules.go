@@ -51,6 +51,7 @@ type Rule struct {
 	Kind  Kind // None = the rule applies to Field
 	Field event.Name
 	How   Action
+	// Where is true for each destination to which the rule applies.
 	Where [numDestinations]bool
 }
 
@@ -152,7 +153,8 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 	return all
 }
 
-// Transforms compiles the rules for one destination. seals are the site's own.
+// Transforms compiles the rules for one destination. seals encrypts with the site's own keys; if it is nil, values that
+// would be encrypted are hidden instead.
 func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 	out := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
 	transformFor := func(h Action, k Kind) Transform {

@@ -217,6 +217,7 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		seals.kinds[k] = false
 	}
 	n, known := event.Lookup(name)
+	// Only text is encrypted, and never the event's header fields or the engine's own.
 	if typ, _ := n.Type(); typ != event.TypeText ||
 		!known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_")) {
 		return nil
