@@ -73,7 +73,7 @@ func (e *element) attr(name string) string {
 
 // walk calls ended for each element of a part as the element ends, and retains none. An empty name means a part without
 // elements.
-func (w *workbook) walk(name string, ended func(e, parent *element) error) error {
+func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error) error {
 	if name == "" {
 		return nil
 	}
@@ -119,7 +119,7 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 			// reported.
 			if parent := &stack[len(stack)-1]; e.is("v", "t", "r", "is") {
 				parent.value = append(parent.value, e.value...)
-			} else if err := ended(e, parent); err != nil {
+			} else if err := onElementEnd(e, parent); err != nil {
 				return err
 			}
 		}
@@ -137,7 +137,7 @@ func (w *workbook) readSharedStrings(part string) error {
 
 func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	var cells [columnsMax]string
-	column, filled := 0, 0 // a cell without a reference follows the previous cell
+	column, lastFilledColumn := 0, 0 // a cell without a reference follows the previous cell
 	return w.walk(part, func(e, _ *element) (err error) {
 		switch {
 		case e.is("c"):
@@ -148,12 +148,12 @@ func (w *workbook) readRows(part string, add func(cells []string) error) error {
 			if column > columnsMax {
 				return fmt.Errorf("it has more than %d columns", columnsMax)
 			}
-			filled = max(filled, column)
+			lastFilledColumn = max(lastFilledColumn, column)
 			cells[column-1], err = w.cellValue(e)
 		case e.is("row"):
-			err = add(cells[:filled])
-			clear(cells[:filled])
-			column, filled = 0, 0
+			err = add(cells[:lastFilledColumn])
+			clear(cells[:lastFilledColumn])
+			column, lastFilledColumn = 0, 0
 		}
 		return err
 	})
