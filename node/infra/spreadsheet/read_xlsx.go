@@ -71,8 +71,8 @@ func (e *element) attr(name string) string {
 	return ""
 }
 
-// walk calls ended for each element of a part as the element ends, and retains none. An empty name means a part without
-// elements.
+// walk calls onElementEnd for each element of a part (an XML file in the archive) as the element ends, and retains
+// none. An empty name means a part without elements.
 func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error) error {
 	if name == "" {
 		return nil
@@ -128,6 +128,7 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 
 func (w *workbook) readSharedStrings(part string) error {
 	return w.walk(part, func(e, _ *element) error {
+		// An "si" element is one shared string.
 		if e.is("si") {
 			w.sharedStrings = append(w.sharedStrings, string(e.value))
 		}
@@ -135,6 +136,8 @@ func (w *workbook) readSharedStrings(part string) error {
 	})
 }
 
+// readRows calls add for each row of a sheet. A "c" element is a cell, and its attribute "r" is its reference, such as
+// AB7.
 func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	var cells [columnsMax]string
 	column, lastFilledColumn := 0, 0 // a cell without a reference follows the previous cell

@@ -124,6 +124,7 @@ const cellUnitsMax = 32767
 // escapeLike matches text that a spreadsheet would decode as an escaped character, such as _x000D_.
 var escapeLike = regexp.MustCompile(`_(x[0-9A-Fa-f]{4})`)
 
+// cellText truncates a cell's text to the limit and escapes it for XML. _x005F_ is the escaped form of an underscore.
 func cellText(cell string) string {
 	if len(cell) > cellUnitsMax {
 		if units := utf16.Encode([]rune(cell)); len(units) > cellUnitsMax {
