@@ -125,21 +125,21 @@ func (s Style) Bad(t string) string { return s.paint("31", t) }
 
 // Table gathers rows and prints them in aligned columns.
 type Table struct {
-	header       []string
-	rows         [][]string
-	words        [][2]int // row and column of each Word
-	right        map[int]bool
-	shrinkColumn int // index of the column that may be cut to the terminal's width; -1 = none
+	header          []string
+	rows            [][]string
+	translatedCells [][2]int // row and column of each Word
+	alignRight      map[int]bool
+	shrinkColumn    int // index of the column that may be cut to the terminal's width; -1 = none
 }
 
 // NewTable starts a table. A header that ends in ">" aligns its column to the right; one that ends in "…" may be cut
 // where the terminal is too narrow; the marks are not shown.
 func NewTable(header ...string) *Table {
-	t := &Table{right: map[int]bool{}, shrinkColumn: -1}
+	t := &Table{alignRight: map[int]bool{}, shrinkColumn: -1}
 	for i, h := range header {
 		if s, ok := strings.CutSuffix(h, ">"); ok {
 			h = s
-			t.right[i] = true
+			t.alignRight[i] = true
 		}
 		if s, ok := strings.CutSuffix(h, "…"); ok {
 			h = s
@@ -157,7 +157,7 @@ func (t *Table) Row(cells ...any) {
 		if i < len(cells) {
 			row[i] = Clean(fmt.Sprint(cells[i]))
 			if _, ok := cells[i].(Word); ok {
-				t.words = append(t.words, [2]int{len(t.rows), i})
+				t.translatedCells = append(t.translatedCells, [2]int{len(t.rows), i})
 			}
 		}
 		if row[i] == "" {
@@ -179,7 +179,7 @@ func (t *Table) lines(p i18n.Printer) [][]string {
 	for _, row := range t.rows {
 		lines = append(lines, slices.Clone(row))
 	}
-	for _, at := range t.words {
+	for _, at := range t.translatedCells {
 		lines[at[0]+1][at[1]] = p.T(t.rows[at[0]][at[1]])
 	}
 	return lines
@@ -222,7 +222,7 @@ func (t *Table) Print(w io.Writer) error {
 			if i > 0 {
 				line.WriteString(gap)
 			}
-			if t.right[i] {
+			if t.alignRight[i] {
 				line.WriteString(PadLeft(cell, widths[i]))
 			} else {
 				line.WriteString(Pad(cell, widths[i]))
