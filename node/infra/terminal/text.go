@@ -127,7 +127,7 @@ func (s Style) Bad(t string) string { return s.paint("31", t) }
 type Table struct {
 	header          []string
 	rows            [][]string
-	translatedCells [][2]int // row and column of each Word
+	translatedCells [][2]int // row and column of each cell of type Word, which is translated when printed
 	alignRight      map[int]bool
 	shrinkColumn    int // index of the column that may be cut to the terminal's width; -1 = none
 }
@@ -208,6 +208,7 @@ func (t *Table) Print(w io.Writer) error {
 			total += n
 		}
 		const narrowest = 12
+		// If the terminal's width is unknown, the large default prevents any cutting.
 		if over := total - Columns(w, 1<<20); over > 0 {
 			widths[t.shrinkColumn] = max(narrowest, widths[t.shrinkColumn]-over)
 		}
