@@ -34,7 +34,7 @@ import (
 
 func TestMain(m *testing.M) {
 	sandbox.Enter()
-	textextract.Enter()
+	textextract.RunIfChild()
 	os.Exit(m.Run())
 }
 

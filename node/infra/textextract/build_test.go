@@ -63,7 +63,7 @@ func record(kind int, body string) string { return le(2, kind) + le(2, len(body)
 func splitWorkbook() string {
 	const label = "ID card: "
 	begin := record(xlsBegin, le(16, 0x600))
-	return begin + record(xlsSharedTexts, le(4, 1)+le(4, 1)+le(3, len(label+identity))+label+identity[:7]) +
+	return begin + record(xlsSharedStrings, le(4, 1)+le(4, 1)+le(3, len(label+identity))+label+identity[:7]) +
 		record(xlsContinue, "\x01"+wideOf(identity[7:])) +
 		record(xlsEnd, "") + begin + record(xlsSharedLabel, le(10, 0)) + record(xlsEnd, "")
 }

@@ -45,7 +45,7 @@ type childResult struct {
 // childErrors lists the errors that the child can report, which are sent as their text.
 func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
 
-func (r childResult) err() error {
+func (r childResult) knownError() error {
 	for _, known := range childErrors() {
 		if r.Fault == known.Error() {
 			return known
@@ -107,9 +107,9 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// Enter runs the child's job and exits if this process is the child. In any other process it does nothing. A program
-// that calls Extract must first call Enter and sandbox.Enter.
-func Enter() {
+// RunIfChild runs the child's job and exits if this process is the child. In any other process it does nothing. A program
+// that calls Extract must first call RunIfChild and sandbox.Enter.
+func RunIfChild() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
 	}

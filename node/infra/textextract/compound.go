@@ -23,7 +23,7 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
 		dir := path.Dir(stream.Name)
-		firstErr = cmp.Or(firstErr, stream.err())
+		firstErr = cmp.Or(firstErr, stream.knownError())
 		if storages[dir] == nil {
 			storages[dir] = storage{}
 		}

@@ -13,21 +13,21 @@ import (
 
 // Record types of a workbook ([MS-XLS] 2.3).
 const (
-	xlsFormula     = 0x06
-	xlsEnd         = 0x0a
-	xlsPassword    = 0x2f
-	xlsContinue    = 0x3c
-	xlsShortRow    = 0xbd
-	xlsRichLabel   = 0xd6
-	xlsDrawings    = 0xeb
-	xlsSharedTexts = 0xfc
-	xlsSharedLabel = 0xfd
-	xlsTextBox     = 0x1b6
-	xlsNumber      = 0x203
-	xlsLabel       = 0x204
-	xlsFormulaText = 0x207
-	xlsShortNumber = 0x27e
-	xlsBegin       = 0x809
+	xlsFormula           = 0x06
+	xlsEnd               = 0x0a
+	xlsPassword          = 0x2f
+	xlsContinue          = 0x3c
+	xlsMultipleRKNumbers = 0xbd
+	xlsRichLabel         = 0xd6
+	xlsDrawings          = 0xeb
+	xlsSharedStrings     = 0xfc
+	xlsSharedLabel       = 0xfd
+	xlsTextBox           = 0x1b6
+	xlsNumber            = 0x203
+	xlsLabel             = 0x204
+	xlsFormulaText       = 0x207
+	xlsRKNumber          = 0x27e
+	xlsBegin             = 0x809
 )
 
 // cellCost is the memory that one cell takes, in bytes.
@@ -40,13 +40,13 @@ type xlsCell struct {
 
 // xlsBook is the state of the reader of one workbook.
 type xlsBook struct {
-	unicode  bool // Excel 97 or later
-	shared   []string
-	cells    []xlsCell // of the current sheet
-	formula  xlsCell   // the formula cell whose text is in the next record
-	notes    strings.Builder
-	drawings []byte
-	damaged  bool
+	unicode       bool // Excel 97 or later
+	sharedStrings []string
+	cells         []xlsCell // of the current sheet
+	formula       xlsCell   // the formula cell whose text is in the next record
+	notes         strings.Builder
+	drawings      []byte
+	damaged       bool
 }
 
 // readXLS reads all sheets, including hidden ones, and the comments and text boxes.
@@ -120,14 +120,14 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		return strconv.FormatFloat(math.Float64frombits(uint64(u32(data, 6))|uint64(u32(data, 10))<<32), 'f', -1, 64)
 	}
 	switch kind {
-	case xlsSharedTexts:
+	case xlsSharedStrings:
 		r.readBytes(8)
 		for i := u32(data, 4); i > 0 && !r.truncated; i-- {
-			b.shared = append(b.shared, r.readString(true))
+			b.sharedStrings = append(b.sharedStrings, r.readString(true))
 		}
 	case xlsSharedLabel:
-		if i := u32(data, 6); i < len(b.shared) {
-			cell.text = b.shared[i]
+		if i := u32(data, 6); i < len(b.sharedStrings) {
+			cell.text = b.sharedStrings[i]
 		} else {
 			b.damaged = true
 		}
@@ -146,7 +146,7 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		cell = b.formula
 		cell.text = r.readString(b.unicode)
 	// Each cell is a 2-byte format index and a 4-byte RK number.
-	case xlsShortNumber, xlsShortRow:
+	case xlsRKNumber, xlsMultipleRKNumbers:
 		for at := 4; at+6 <= len(data); at, cell.column = at+6, cell.column+1 {
 			b.cells = append(b.cells, xlsCell{cell.row, cell.column, decodeRKNumber(uint32(u32(data, at+2)))})
 		}

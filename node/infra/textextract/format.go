@@ -153,12 +153,12 @@ func isBinary(head []byte) bool {
 // archive. Such a file could contain anything.
 func isRandom(head []byte) bool {
 	var counts [256]int
-	pairs := 0 // pairs of equal bytes: one in 256 for random data
+	equalPairs := 0 // pairs of equal bytes: one in 256 for random data
 	for _, c := range head {
-		pairs += counts[c]
+		equalPairs += counts[c]
 		counts[c]++
 	}
-	return len(head) >= 512 && pairs*200 < len(head)*(len(head)-1)/2
+	return len(head) >= 512 && equalPairs*200 < len(head)*(len(head)-1)/2
 }
 
 // isUTF16 detects little-endian text without a byte order mark. Nearly all of it must be ASCII, Chinese or full-width

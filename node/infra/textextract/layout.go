@@ -143,22 +143,22 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 			var best wrappedNumber
 			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
 			// hand
-			filled := true
-			for next, at, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
-				next, at = wordBelow(lines, next, at)
+			linesFillCell := true
+			for next, lastLine, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
+				next, lastLine = wordBelow(lines, next, lastLine)
 				if next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
 				}
-				more := leadingDigits(next.text)
-				number = number + more
+				nextDigits := leadingDigits(next.text)
+				number = number + nextDigits
 				parts = append(parts, next)
-				filled = filled && len(more) <= len(w.text)+1
-				if filled && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
+				linesFillCell = linesFillCell && len(nextDigits) <= len(w.text)+1
+				if linesFillCell && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
 					isIdentityNumber(number) {
-					best = wrappedNumber{slices.Clone(parts), i, at, number}
+					best = wrappedNumber{slices.Clone(parts), i, lastLine, number}
 				}
-				filled = filled && len(more) >= len(trailingDigits(w.text))-1
-				if more != next.text {
+				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(w.text))-1
+				if nextDigits != next.text {
 					break
 				}
 			}
@@ -252,8 +252,8 @@ func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 		}
 	}
 	for i, w := range wraps {
-		around := wordCounts[w.first : w.last+1]
-		home := w.first + slices.Index(around, slices.Max(around))
-		lines[home] = append(lines[home], &joined[i])
+		countsOfSpan := wordCounts[w.first : w.last+1]
+		targetLine := w.first + slices.Index(countsOfSpan, slices.Max(countsOfSpan))
+		lines[targetLine] = append(lines[targetLine], &joined[i])
 	}
 }

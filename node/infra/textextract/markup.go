@@ -34,11 +34,11 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		return charset.NewReaderLabel(label, r)
 	}
 	// Each token has its own size limit, which is larger for the content of a binary element.
-	for open, limit := 0, int64(tokenMax); ctx.Err() == nil; {
+	for openElements, limit := 0, int64(tokenMax); ctx.Err() == nil; {
 		bytesLeft = limit
 		token, err := in.RawToken()
 		switch {
-		case errors.Is(err, io.EOF) && open <= 0:
+		case errors.Is(err, io.EOF) && openElements <= 0:
 			return nil
 		case errors.Is(err, ErrTooLarge):
 			return err
@@ -47,12 +47,12 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		}
 		switch limit = tokenMax; t := token.(type) {
 		case xml.StartElement:
-			open++
+			openElements++
 			if isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
 				limit = binaryMax
 			}
 		case xml.EndElement:
-			open--
+			openElements--
 		}
 		visit(token)
 	}

@@ -67,7 +67,7 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
 	err := runInChild(ctx, unpackJob, data, func(member childResult) error {
 		if member.Fault != "" {
-			firstErr = cmp.Or(firstErr, memberError(member.Name, member.err()))
+			firstErr = cmp.Or(firstErr, memberError(member.Name, member.knownError()))
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, member.Name, bytes.NewReader(member.Data), depth))

@@ -129,19 +129,19 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 	for line := range strings.Lines(string(list)) {
 		// The columns are: page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio. An
 		// inline picture has no ID, and so only 15 columns.
-		f := strings.Fields(line)
-		if len(f) < 15 || f[2] == "smask" {
+		columns := strings.Fields(line)
+		if len(columns) < 15 || columns[2] == "smask" {
 			continue
 		}
 		// the heading line parses as page 0
-		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v }
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
 		page := int(number(0))
-		inches := max(number(3)/number(len(f)-4), number(4)/number(len(f)-3))
+		inches := max(number(3)/number(len(columns)-4), number(4)/number(len(columns)-3))
 		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) &&
 			max(number(3), number(4)) >= scanpage.SideMin &&
-			(!seen[f[10]] || len(f) == 15) {
+			(!seen[columns[10]] || len(columns) == 15) {
 			needsOCR[page-1] = true
-			seen[f[10]] = true
+			seen[columns[10]] = true
 		}
 	}
 	return err

@@ -43,7 +43,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 		page := -1
 		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
 			if result.Fault != "" {
-				return result.err()
+				return result.knownError()
 			}
 			page++
 			if turns == 0 {
@@ -105,16 +105,16 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	for row := range strings.Lines(string(table)) {
 		// The columns are: level page block paragraph line word left top width height confidence text. Level 5 is a
 		// word.
-		f := strings.Split(strings.TrimRight(row, "\r\n"), "\t")
-		if len(f) < 12 || f[0] != "5" || strings.TrimSpace(f[11]) == "" {
+		columns := strings.Split(strings.TrimRight(row, "\r\n"), "\t")
+		if len(columns) < 12 || columns[0] != "5" || strings.TrimSpace(columns[11]) == "" {
 			continue
 		}
 		// tesseract prints valid numbers
-		number := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v }
+		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
 		// Offset each page vertically, so that the lines of different pages do not mix.
 		const pageHeight = 1 << 16
 		w := word{
-			f[11],
+			columns[11],
 			number(6),
 			number(7) + (number(1)-1)*pageHeight,
 			number(6) + number(8),
@@ -125,7 +125,7 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		if number(10) >= minConfidence || isPersonalNumber(w.text) {
 			r.confident += size
 		}
-		line := strings.Join(f[1:5], " ")
+		line := strings.Join(columns[1:5], " ")
 		// Join the word to the previous one on its line if they are close, or always if the page was cut into lines.
 		// Keep a space across a wide gap or within a cell.
 		if last := len(words) - 1; line == lastLine &&

@@ -29,12 +29,12 @@ func cellText(text string) string {
 		out.WriteString(words[i])
 		last := i // last word of the longest number that begins here
 		for n, number := 1, trailingDigits(words[i]); number != "" && n < wrapLinesMax && i+n < len(words); n++ {
-			more := leadingDigits(words[i+n])
-			number += more
-			if more != "" && isPersonalNumber(number) {
+			nextDigits := leadingDigits(words[i+n])
+			number += nextDigits
+			if nextDigits != "" && isPersonalNumber(number) {
 				last = i + n
 			}
-			if more != words[i+n] {
+			if nextDigits != words[i+n] {
 				break
 			}
 		}

@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) {
 	sandbox.Enter()
-	Enter()
+	RunIfChild()
 	m.Run()
 }
 

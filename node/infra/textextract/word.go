@@ -18,18 +18,18 @@ const (
 // readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, secondTable, oneByteFlag = 0x100, 0x200, 1 << 30
-	main := s["worddocument"]
+	document := s["worddocument"]
 	table := s["0table"]
-	if u16(main, docFlags)&secondTable != 0 {
+	if u16(document, docFlags)&secondTable != 0 {
 		table = s["1table"]
 	}
 	switch {
-	case u16(main, docFlags)&encryptedFlag != 0:
+	case u16(document, docFlags)&encryptedFlag != 0:
 		return ErrEncrypted
-	case u16(main, 0) != 0xa5ec || u16(main, 2) < 0xc0: // before Word 97
+	case u16(document, 0) != 0xa5ec || u16(document, 2) < 0xc0: // before Word 97
 		return ErrFormat
 	}
-	pieceTable, _ := sliceAt(table, u32(main, docPieces), u32(main, docPieces+4))
+	pieceTable, _ := sliceAt(table, u32(document, docPieces), u32(document, docPieces+4))
 	for hasPrefix(pieceTable, "\x01") { // skip formatting data
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
@@ -37,8 +37,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	// The piece table holds count+1 character positions of 4 bytes, and then count descriptors of 8 bytes. A descriptor
 	// has the piece's file offset at byte 2.
 	count := (len(pieceTable) - 4) / 12
-	marks := paragraphMarks(main, table)
-	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(main, docCharacters)
+	marks := paragraphMarks(document, table)
+	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharacters)
 	var text textBuilder
 	for i := range max(count, 0) {
 		at := u32(pieceTable, 4*(count+1)+8*i+2)
@@ -47,7 +47,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		if at&oneByteFlag != 0 {
 			at, charBytes = at&^oneByteFlag/2, 1
 		}
-		data, ok := sliceAt(main, at, charBytes*(u32(pieceTable, 4*i+4)-u32(pieceTable, 4*i)))
+		data, ok := sliceAt(document, at, charBytes*(u32(pieceTable, 4*i+4)-u32(pieceTable, 4*i)))
 		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
 			return cmp.Or(e.write(text.String()), err)
 		}
@@ -58,7 +58,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	if !complete {
 		err = errDamaged
 	}
-	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, main, depth),
+	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, document, depth),
 		e.readDrawings(ctx, table, depth))
 }
 
@@ -96,15 +96,15 @@ const (
 
 // paragraphMarks maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row is
 // the same character as an empty cell.
-func paragraphMarks(main, table []byte) map[int]paragraphMark {
+func paragraphMarks(document, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
-	pageTable, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
+	pageTable, _ := sliceAt(table, u32(document, docParagraphs), u32(document, docParagraphs+4))
 	marks := map[int]paragraphMark{}
 	// The table holds pages+1 file offsets, and then the numbers of the pages with paragraph properties, all of 4
 	// bytes.
 	pages := (len(pageTable) - 4) / 8
-	for i := range max(0, min(pages, len(main)/pageSize)) {
-		page, complete := sliceAt(main, pageSize*(u32(pageTable, 4*(pages+1+i))&0x3fffff), pageSize)
+	for i := range max(0, min(pages, len(document)/pageSize)) {
+		page, complete := sliceAt(document, pageSize*(u32(pageTable, 4*(pages+1+i))&0x3fffff), pageSize)
 		if !complete {
 			continue
 		}

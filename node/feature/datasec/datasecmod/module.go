@@ -44,7 +44,7 @@ func (m *Module) Spec() module.Spec {
 		Name:     "data security",
 		Routes:   m.routes,
 		Commands: commands,
-		Enter:    textextract.Enter,
+		Enter:    textextract.RunIfChild,
 		Open:     m.open,
 	}
 }
