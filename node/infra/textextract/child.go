@@ -107,8 +107,8 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// RunIfChild runs the child's job and exits if this process is the child. In any other process it does nothing. A program
-// that calls Extract must first call RunIfChild and sandbox.Enter.
+// RunIfChild runs the child's job and exits if this process is the child. In any other process it does nothing. A
+// program that calls Extract must first call RunIfChild and sandbox.Enter.
 func RunIfChild() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
@@ -162,6 +162,7 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		if err != nil {
 			return err
 		}
+		// The first entry is the root storage.
 		for _, f := range c.File[1:] {
 			if !f.FileInfo().IsDir() {
 				member(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)

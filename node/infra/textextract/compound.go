@@ -28,6 +28,7 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 			storages[dir] = storage{}
 		}
 		storages[dir][strings.ToLower(path.Base(stream.Name))] = stream.Data
+		// charge deducts bytes from the budget for unpacked data, and fails when that is exhausted.
 		return e.charge(ctx, len(stream.Data)+len(stream.Name)+memberCost/16)
 	})
 	firstErr = cmp.Or(firstErr, err)
@@ -95,6 +96,8 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (firstErr error) {
 	const container, wideText, narrowText, object = 0xf, 0x0fa0, 0x0fa8, 0x1011
 	var text textBuilder
+	// Each record has an 8-byte header: version and instance (2 bytes), type (2) and length (4). Version 0xf marks a
+	// container.
 	for at := 0; at+8 <= len(stream); at += 8 {
 		if u16(stream, at)&container == container {
 			continue
@@ -160,6 +163,7 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		default:
 			continue
 		}
+		// Skip the 8-byte header and the body. The loop adds the last byte.
 		at += 7 + len(body)
 	}
 	return cmp.Or(firstErr, e.charge(ctx, 0))

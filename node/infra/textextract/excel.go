@@ -58,6 +58,7 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 	b.damaged = u16(stream, 0) != xlsBegin
 	for len(stream) >= 4 && (openSubstreams > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
 		kind, r := u16(stream, 0), xlsRecord{}
+		// Collect the record and its continuations. Each has a 2-byte type and a 2-byte length.
 		for len(r.parts) == 0 || u16(stream, 0) == xlsContinue {
 			body, _ := sliceAt(stream, 4, u16(stream, 2))
 			r.parts, stream = append(r.parts, body), sliceFrom(stream, 4+len(body))
@@ -90,6 +91,8 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 	return err
 }
 
+// flushXLSSheet writes the collected cells of a sheet row by row, and forgets them. Cells beyond columnsMax share the
+// last column.
 func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 	const columnsMax = 256
 	slices.SortStableFunc(b.cells, func(a, b xlsCell) int { return a.row - b.row })
@@ -113,6 +116,8 @@ func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 	return nil
 }
 
+// addRecord collects the text of one record. A cell record begins with its row, column and format index, of 2 bytes
+// each, so its value is at offset 6.
 func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	data := r.parts[0]
 	cell := xlsCell{row: u16(data, 0), column: u16(data, 2)}

@@ -58,6 +58,7 @@ var (
 	pdfHeader  = regexp.MustCompile(`(?m)^\s*%PDF-\d\.\d\s`)
 )
 
+// formatOf detects a file's format from its first bytes.
 func formatOf(head []byte) format {
 	text := trimStart(head) // download handlers print blank lines before the file
 	switch {
@@ -158,6 +159,7 @@ func isRandom(head []byte) bool {
 		equalPairs += counts[c]
 		counts[c]++
 	}
+	// Accept the data as random if fewer than one in 200 of all pairs of bytes are equal.
 	return len(head) >= 512 && equalPairs*200 < len(head)*(len(head)-1)/2
 }
 
@@ -175,6 +177,7 @@ func isUTF16(head []byte) bool {
 			other++
 		}
 	}
+	// Require at least 11 ASCII characters, and allow 2 % of other characters.
 	return ascii >= 11 && other*100 <= len(head)
 }
 

@@ -85,6 +85,7 @@ func linesOf(words []word) (lines [][]*word) {
 	return lines
 }
 
+// mergeTouching joins the words of a line that touch or overlap slightly. Gaps are measured in word heights.
 func mergeTouching(line []*word) (merged []*word) {
 	const wordMax = 1 << 10
 	slices.SortStableFunc(line, func(a, b *word) int { return cmp.Compare(a.left, b.left) })
@@ -131,7 +132,8 @@ func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	return nil, 0
 }
 
-// findWraps returns the stacks of digits that have the form of a personal number.
+// findWraps returns the stacks of digits that have the form of a personal number, such as an identity card, phone or
+// bank card number.
 func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
@@ -153,11 +155,14 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				number = number + nextDigits
 				parts = append(parts, next)
 				linesFillCell = linesFillCell && len(nextDigits) <= len(w.text)+1
+				// Remember the longest stack so far that is a valid identity card number, or that fills its cell and is
+				// another personal number or resembles an identity card number.
 				if linesFillCell && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
 					isIdentityNumber(number) {
 					best = wrappedNumber{slices.Clone(parts), i, lastLine, number}
 				}
 				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(w.text))-1
+				// The number cannot continue below a word that has more than digits.
 				if nextDigits != next.text {
 					break
 				}

@@ -125,6 +125,7 @@ func (e *extraction) readBase64(ctx context.Context, text []byte, depth int) err
 func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error {
 	data, err := io.ReadAll(io.LimitReader(r, inMemoryMax))
 	firstErr := cmp.Or(err, e.readText(ctx, io.MultiReader(bytes.NewReader(data), r)))
+	// A charge of zero bytes only checks that budget and time remain.
 	for e.charge(ctx, 0) == nil {
 		_, rest, found := bytes.Cut(data, []byte("data:image/"))
 		if !found {

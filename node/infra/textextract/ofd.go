@@ -46,6 +46,7 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 				curves += strings.Count(string(t), " B ") + strings.Count(string(t), " Q ")
 			}
 		case xml.EndElement:
+			// Charge the memory of the words against the file's budget, and drop them if it is exhausted.
 			if inCode &&
 				e.charge(ctx,
 					wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
@@ -108,6 +109,8 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 	y := numberAttr(code, "Y")
 	jumped := true
 	var run strings.Builder
+	// DeltaX and DeltaY give the distance from each character to the next. A new word begins after a space, a vertical
+	// move, a step backward or a wide gap.
 	for i, r := range []rune(text) {
 		charWidth := size
 		if r < unicode.MaxASCII {

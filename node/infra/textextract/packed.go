@@ -51,6 +51,7 @@ func (e *extraction) readMember(ctx context.Context, name string, r io.Reader, d
 }
 
 func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (firstErr error) {
+	// A charge of zero bytes only checks that budget and time remain.
 	for in := tar.NewReader(r); e.charge(ctx, 0) == nil; {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {
@@ -78,6 +79,8 @@ func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (f
 	return cmp.Or(firstErr, err)
 }
 
+// readZip reads a ZIP file. The names of its members show whether it is an OFD, OpenDocument or Office document, or a
+// plain archive.
 func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (firstErr error) {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {

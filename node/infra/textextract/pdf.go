@@ -82,6 +82,7 @@ func pdfWords(page []byte) (words []word) {
 // rotateUpright rotates a page whose text runs vertically, as in a wide table. Poppler lists words in reading order,
 // which gives the direction.
 func rotateUpright(words []word) []word {
+	// Words of four or more characters vote: +1 if they are taller than wide, and -1 otherwise.
 	tallMinusWide := 0
 	for _, w := range words {
 		if utf8.RuneCountInString(w.text) < 4 {
@@ -137,6 +138,8 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
 		page := int(number(0))
 		inches := max(number(3)/number(len(columns)-4), number(4)/number(len(columns)-3))
+		// Mark the page if the image is larger than a stamp, has enough pixels to show a number, and is new or inline.
+		// The negated comparison also accepts a size that is NaN.
 		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) &&
 			max(number(3), number(4)) >= scanpage.SideMin &&
 			(!seen[columns[10]] || len(columns) == 15) {

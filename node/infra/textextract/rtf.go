@@ -119,6 +119,8 @@ func (r *rtfReader) control(data []byte) []byte {
 	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most control words have no parameter
 	data = bytes.TrimPrefix(data, []byte(" "))
 	switch word {
+	// \uc sets the number of fallback characters after \u, \ansicpg the code page (65001 is UTF-8), and \bin precedes n
+	// raw bytes. \intbl marks a paragraph in a table, and \pard resets that.
 	case "uc":
 		r.fallbackCount = n
 	case "ansicpg":

@@ -49,6 +49,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			if turns == 0 {
 				best = append(best, ocrResult{})
 			}
+			// Skip an empty page, a page that the first pass did not have, and a page that is already legible.
 			if result.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
 				return nil
 			}

@@ -33,6 +33,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	for hasPrefix(pieceTable, "\x01") { // skip formatting data
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
+	// A type byte and a 4-byte length precede the piece table, which maps the document's text to ranges of the file.
 	pieceTable, complete := sliceAt(pieceTable, 5, u32(pieceTable, 1))
 	// The piece table holds count+1 character positions of 4 bytes, and then count descriptors of 8 bytes. A descriptor
 	// has the piece's file offset at byte 2.
@@ -116,10 +117,12 @@ func paragraphMarks(document, table []byte) map[int]paragraphMark {
 			if at == 0 {
 				continue
 			}
+			// The first byte gives the size in 16-bit words. If it is zero, the second byte does.
 			properties, _ := sliceAt(page, at+1, 2*int(page[at])-1)
 			if page[at] == 0 {
 				properties, _ = sliceAt(page, at+2, 2*int(page[at+1]))
 			}
+			// Skip the style index.
 			properties = sliceFrom(properties, 2)
 			switch {
 			// 0x2417 is sprmPFTtp (end of a row), 0x6646 is sprmPHugePapx, and 0x2416 below is sprmPFInTable.
