@@ -138,7 +138,7 @@ func countTextRows(g *image.Gray) (rows int) {
 	const minRows = 4
 	w := g.Rect.Dx()
 	h := g.Rect.Dy()
-	band := 0
+	bandHeight := 0
 	for y := range h {
 		ink := 0
 		for _, v := range g.Pix[y*w : (y+1)*w] {
@@ -147,13 +147,13 @@ func countTextRows(g *image.Gray) (rows int) {
 			}
 		}
 		if ink*50 > w {
-			band++
+			bandHeight++
 			continue
 		}
-		if band >= 3 && band*15 < w {
+		if bandHeight >= 3 && bandHeight*15 < w {
 			rows++
 		}
-		band = 0
+		bandHeight = 0
 	}
 	if rows < minRows {
 		return 0

@@ -69,19 +69,19 @@ type run struct{ start, length int }
 // findRuns finds the runs of at least minLength in count lines of size pixels. pitch is the offset between lines, and
 // step the offset between their pixels. A run may deviate by a pixel and have small gaps.
 func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
-	const thin = 215 // a hairline is lighter than text
+	const hairlineGrey = 215 // a hairline is lighter than text
 	for line := 1; line < count-1; line++ {
 		start := -1
 		last := 0
 		onLine := 0
 		for i := 0; i <= size; i++ {
 			at := line*pitch + i*step
-			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= thin {
+			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= hairlineGrey {
 				last = i
 				if start < 0 {
 					start, onLine = i, 0
 				}
-				if g.Pix[at] <= thin {
+				if g.Pix[at] <= hairlineGrey {
 					onLine++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
@@ -100,15 +100,15 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 func (g grid) isSolid(start, length, pitch, step int) bool {
 	sum := 0
 	change := 0
-	before := 0
+	previous := 0
 	for i := range length {
 		at := start + i*step
 		dark := 255 - int(min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]))
 		sum += dark
 		if i > 0 {
-			change += max(dark-before, before-dark)
+			change += max(dark-previous, previous-dark)
 		}
-		before = dark
+		previous = dark
 	}
 	return change*8 < sum
 }
