@@ -142,14 +142,17 @@ func countTextRows(g *image.Gray) (rows int) {
 	for y := range h {
 		ink := 0
 		for _, v := range g.Pix[y*w : (y+1)*w] {
+			// This threshold also counts light grey as ink.
 			if v <= 215 {
 				ink++
 			}
 		}
+		// A row belongs to a band if more than 2 % of it is ink.
 		if ink*50 > w {
 			bandHeight++
 			continue
 		}
+		// A band is text if it is at least 3 pixels high and less than a fifteenth of the page's width.
 		if bandHeight >= 3 && bandHeight*15 < w {
 			rows++
 		}
@@ -211,6 +214,7 @@ func whiten(g *image.Gray) {
 			dark++
 		}
 	}
+	// Invert the image if more than two thirds of it is dark.
 	if dark*3 > len(g.Pix)*2 {
 		for i := range g.Pix {
 			g.Pix[i] ^= 0xff

@@ -19,6 +19,7 @@ type grid struct {
 // then erases any ruling lines, such as purely horizontal ones, from the page.
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
+	// The same functions find horizontal and vertical lines, with rows and columns swapped in their arguments.
 	horizontal := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
 	g.markRules(horizontal, g.w, 1)
 	// A stroke of a large character can be as long as a short ruling line, but it meets no other one.
@@ -85,6 +86,8 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 					onLine++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
+				// The run has ended. Keep it if it is long enough, at least half of it lies on this line itself, and it
+				// is solid.
 				if length := last - start + 1; length >= minLength && onLine*2 >= length &&
 					g.isSolid(line*pitch+start*step, length, pitch, step) {
 					found = append(found, run{line*pitch + start*step, length})
@@ -110,6 +113,7 @@ func (g grid) isSolid(start, length, pitch, step int) bool {
 		}
 		previous = dark
 	}
+	// The darkness must change by less than an eighth from pixel to pixel, on average.
 	return change*8 < sum
 }
 
