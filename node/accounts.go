@@ -79,7 +79,7 @@ func (n *Node) openAccounts(*module.Host) error {
 		Sealer:        n.Cred.Sealer,
 		Issuer:        n.SiteName(),
 		Rules:         user.DefaultRules(),
-		WaitApplied:   n.Settle,
+		WaitApplied:   n.WaitApplied,
 		Logger:        log,
 		HashMemoryKiB: n.opt.PasswordHashKiB,
 		Documents:     n.Documents(),
@@ -98,7 +98,7 @@ func (n *Node) openAccounts(*module.Host) error {
 		Sealer:      n.Cred.Sealer,
 		Site:        n.SiteName(),
 		Names:       c.Names,
-		WaitApplied: n.Settle,
+		WaitApplied: n.WaitApplied,
 		Own:         ownCertificates(c),
 		Clock:       n.Clock,
 	})
@@ -136,7 +136,7 @@ func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 }
 
 func (n *Node) approvalService() *approval.Service {
-	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, WaitApplied: n.Settle}
+	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, WaitApplied: n.WaitApplied}
 }
 
 // alertAccountReset raises an alert when the node's operator has reset an account. The audit entry is forwarded upward

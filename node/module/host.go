@@ -91,13 +91,13 @@ type AlertSink interface {
 // Table returns a handle to the named ledger table.
 func (h *Host) Table(name string) *ledger.Handle { return h.Ledger.Table(name) }
 
-// SettleBudget is the maximum time that a write waits to be applied on this node.
-const SettleBudget = 5 * time.Second
+// WaitAppliedTimeout is the maximum time that a write waits to be applied on this node.
+const WaitAppliedTimeout = 5 * time.Second
 
-// Settle waits until this node has applied all committed entries, so that a caller can read its own writes. A timeout
+// WaitApplied waits until this node has applied all committed entries, so that a caller can read its own writes. A timeout
 // is only logged, because the write remains committed.
-func (h *Host) Settle(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, SettleBudget)
+func (h *Host) WaitApplied(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, WaitAppliedTimeout)
 	defer cancel()
 	if err := h.Cluster.Catchup(ctx); err != nil {
 		h.Log.Info("this node is behind its leader", "error", err)
@@ -150,7 +150,7 @@ func (h *Host) Documents() *docstore.Store {
 	return &docstore.Store{
 		Ledger: h.Table(schema.TableDocuments),
 		Sealer: h.Cred.Sealer,
-		Settle: h.Settle,
+		Settle: h.WaitApplied,
 		Clock:  h.Clock,
 	}
 }
@@ -173,22 +173,22 @@ func (h *Host) FinishProposal(ctx context.Context, err error) error {
 	if err != nil {
 		return api.LedgerProblem(err)
 	}
-	h.Settle(ctx)
+	h.WaitApplied(ctx)
 	return nil
 }
 
 // Parent returns the site that has authority over this one, or nil at the top site.
 func (h *Host) Parent() *wire.Parent {
-	home := h.Enrolment()
-	if moved := h.Lineage.Document().Place(h.Site).Parent.String(); moved != "" && moved != home.GetSite() {
+	enrolledAt := h.Enrolment()
+	if moved := h.Lineage.Document().Place(h.Site).Parent.String(); moved != "" && moved != enrolledAt.GetSite() {
 		return &wire.Parent{Site: moved}
 	}
-	return home
+	return enrolledAt
 }
 
-// Disclose records in the audit trail which data is shown to the caller, and why. If it fails, the data must not be
+// AuditDisclosure records in the audit trail which data is shown to the caller, and why. If it fails, the data must not be
 // shown.
-func (h *Host) Disclose(ctx context.Context, object, what, reason string) error {
+func (h *Host) AuditDisclosure(ctx context.Context, object, what, reason string) error {
 	body, err := (&audit.Disclosure{Object: object, What: what, Why: reason}).Encode()
 	if err != nil {
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)

@@ -259,7 +259,7 @@ func TestALeaderChangeInTheMiddleOfAClick(t *testing.T) {
 		if code := click(t.Context(), follower.node.Handler(s.log), "follower 0"); code != api.CodeDone {
 			t.Errorf("sent again to a node that has forgotten the answer: %q", code)
 		}
-		follower.node.Settle(t.Context())
+		follower.node.WaitApplied(t.Context())
 		if saved, err := follower.node.search().Saved(t.Context()); err != nil || len(saved) != 2*each ||
 			unanswered.Load() == 0 {
 			t.Errorf("%d clicks, %d of them cut off, had %d effects: %v", 2*each, unanswered.Load(), len(saved), err)

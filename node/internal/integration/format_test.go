@@ -141,7 +141,7 @@ func TestSpoolOfTheFirstReleaseReachesTheLedger(t *testing.T) {
 			t.Fatal("the spool is not delivered")
 		}
 	}
-	n.Settle(t.Context())
+	n.WaitApplied(t.Context())
 	keepsAlerts(t, n, dir+".alerts.json")
 	if got := len(markers(t, n, "marker")); got != 5*migratetest.Burst {
 		t.Errorf("%d alerts, want %d", got, 5*migratetest.Burst)

@@ -50,7 +50,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	if err != nil {
 		return api.Invite{}, api.LedgerProblem(err)
 	}
-	t.Settle(ctx)
+	t.WaitApplied(ctx)
 	parsed, err := register.ParseToken(token)
 	if err != nil {
 		return api.Invite{}, err
@@ -197,7 +197,7 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	if err := t.Register.Started(ctx, start); err != nil {
 		return err
 	}
-	t.Settle(ctx)
+	t.WaitApplied(ctx)
 	return nil
 }
 

@@ -33,7 +33,7 @@ func (t *Tree) openSteering() {
 		Self:             t.ownState,
 		IsLeader:         t.Cluster.IsLeader,
 		ChildrenReported: t.childrenReported,
-		Settle:           t.Settle,
+		Settle:           t.WaitApplied,
 		Logger:           log,
 	}
 	t.selector = &reparent.ParentSelector{

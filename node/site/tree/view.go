@@ -81,7 +81,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	if err != nil {
 		return api.Site{}, api.LedgerProblem(err)
 	}
-	t.Settle(ctx)
+	t.WaitApplied(ctx)
 	var out api.Site
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, site, "")

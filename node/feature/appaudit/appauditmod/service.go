@@ -238,7 +238,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Disclose(ctx, digest.String(),
+	if err := m.AuditDisclosure(ctx, digest.String(),
 		fmt.Sprintf("evidence package of %s, %d events %s", t.System, t.Events, maskingState), r.Why); err != nil {
 		return nil, err
 	}

@@ -143,7 +143,7 @@ func (m *Module) selfTester() *selftest.Tester {
 		Intake:   m.Intake,
 		Status:   m.node.Status,
 		Balance:  m.records.Balance,
-		Settle:   m.Settle,
+		Settle:   m.WaitApplied,
 	}
 	if !m.Config.Probe {
 		t.Notifier = m.dispatch.Service.Notifier

@@ -71,7 +71,7 @@ func (m *Module) open(h *module.Host) error {
 	m.backups.Hooks.Uplink = m.svc.Uplink
 	m.backups.HandleRequest(handback.AskRecords,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-			m.Settle(ctx)
+			m.WaitApplied(ctx)
 			return m.svc.Ledger.Serve(ctx, conn, child)
 		})
 	m.backups.HandleRequest(handback.AskObservations,

@@ -68,7 +68,7 @@ func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.Audit
 
 // ExportAudit records the export in the audit trail, and returns a function that writes the file.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
-	if err := m.Disclose(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Reason); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Reason); err != nil {
 		return nil, err
 	}
 	switch lines := m.auditLines(ctx, api.AuditFilter{Since: r.Since, Until: r.Until, Site: r.Site}); r.Format {
@@ -101,7 +101,7 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 		}
 		return out, api.LedgerProblem(err)
 	}
-	m.Settle(ctx)
+	m.WaitApplied(ctx)
 	all, err := m.Reader.Balance(m.Parent() == nil)
 	for _, l := range all.Streams {
 		if l.Origin == stream.Origin.String() && l.Epoch == stream.Epoch && l.Class == stream.Class.Word() {
@@ -117,7 +117,7 @@ func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, e
 	if r.Withhold {
 		what = "records without whom they are about, written to " + r.To
 	}
-	if err := m.Disclose(ctx, cmp.Or(r.Origin, "all sites"), what, r.Reason); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Origin, "all sites"), what, r.Reason); err != nil {
 		return api.Export{}, err
 	}
 	return m.Reader.Export(ctx, r)

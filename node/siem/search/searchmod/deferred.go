@@ -45,7 +45,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 		}); err != nil {
 		return DeferredQuery{}, err
 	}
-	m.Settle(ctx)
+	m.WaitApplied(ctx)
 	out := toDeferredQuery(stored)
 	out.Result.Warnings = m.warnings(ctx, &r.QueryRequest, &out.Result)
 	return out, nil

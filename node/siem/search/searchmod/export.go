@@ -67,7 +67,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	if len(found.Events) == 0 {
 		return out, nil
 	}
-	if err := m.Disclose(ctx, strings.Join(r.Events, " "),
+	if err := m.AuditDisclosure(ctx, strings.Join(r.Events, " "),
 		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
 		return out, err
 	}
@@ -106,7 +106,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	r.Store = cmp.Or(r.Store, search.Alerts)
 	action := "taken as " + r.Format + ":"
 	if r.Clear {
-		if err := m.Disclose(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr),
+		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr),
 			r.Reason); err != nil {
 			return nil, err
 		}

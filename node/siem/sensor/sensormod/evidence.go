@@ -39,7 +39,7 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Disclose(ctx, r.Name, kind, r.Why); err != nil {
+	if err := m.AuditDisclosure(ctx, r.Name, kind, r.Why); err != nil {
 		return nil, errors.Join(err, found.Close())
 	}
 	return found, nil

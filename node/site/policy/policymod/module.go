@@ -123,7 +123,7 @@ func (m *Module) ready() error {
 		Traffic:   m.Hooks.Traffic,
 		Blob:      m.tree.Blobs.Bytes,
 		Mask:      m.Hooks.MaskTraffic,
-		Disclose:  m.Disclose,
+		Disclose:  m.AuditDisclosure,
 		Clock:     m.Clock,
 		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})

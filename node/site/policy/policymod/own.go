@@ -42,7 +42,7 @@ func (m *Module) ReplaceOwn(ctx context.Context, kind, name string, body []byte,
 	}
 	_, err = m.IssueDraft(ctx, draft)
 	if wire.CodeOf(err) == wire.CodeConflict {
-		m.Settle(ctx)
+		m.WaitApplied(ctx)
 		return fmt.Errorf("%w: %w", docstore.ErrChanged, err)
 	}
 	return m.FinishProposal(ctx, err)

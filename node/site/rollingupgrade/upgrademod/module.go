@@ -151,7 +151,7 @@ func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 			"keys", "block lists", "signatures", "copies", "evidence",
 		}, f.Name)
 	})
-	ctx, cancel := context.WithTimeout(ctx, module.SettleBudget)
+	ctx, cancel := context.WithTimeout(ctx, module.WaitAppliedTimeout)
 	defer cancel()
 	if err := m.Cluster.Catchup(ctx); err != nil {
 		checks = append(checks, telemetry.Finding{Name: "site", State: telemetry.Failing, Detail: err.Error()})

@@ -52,7 +52,7 @@ func (m *Module) openCases() error {
 		Lineage:     &m.Lineage,
 		Tree:        m.caseTree,
 		IsLeader:    m.Cluster.IsLeader,
-		Settle:      m.Settle,
+		Settle:      m.WaitApplied,
 		Alerts:      m.hopOf,
 		Directory:   m.dispatch.Service,
 		Notify:      m.dispatch.Service.Notify,

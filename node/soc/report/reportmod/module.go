@@ -120,7 +120,7 @@ func (m *Module) newService() *report.Service {
 		Name:      m.SiteName(),
 		Ledger:    m.Table(schema.TableReports),
 		Sealer:    m.Cred.Sealer,
-		Settle:    m.Settle,
+		Settle:    m.WaitApplied,
 		ActLog:    m.cases.Engine.Log,
 		Trust:     m.Cred.Trust,
 		Mask:      m.cases.Engine.Mask,

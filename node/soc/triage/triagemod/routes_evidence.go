@@ -49,7 +49,7 @@ func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forens
 		Why:  strings.TrimSpace(reason),
 	}, a)
 	if err == nil {
-		err = ad.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, reason)
+		err = ad.m.AuditDisclosure(ctx, a.ID, "evidence from "+a.Origin, reason)
 	}
 	if err != nil {
 		return forensics.Evidence{}, api.LedgerProblem(err)

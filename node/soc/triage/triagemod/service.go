@@ -70,7 +70,7 @@ func (m *Module) openTriage() error {
 	adapter.Service = triage.New(triage.Config{
 		Log:         adapter.acts,
 		Alerts:      alerts,
-		WaitApplied: m.Settle,
+		WaitApplied: m.WaitApplied,
 		Blockable:   adapter.checkBlockable,
 		Owner:       adapter.owner,
 		People:      adapter.people,
@@ -105,7 +105,7 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Hooks.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
 		Disclose: func(ctx context.Context, alert, user, reason string) error {
-			return m.Disclose(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite},
+			return m.AuditDisclosure(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite},
 				m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
 		},
 	}
