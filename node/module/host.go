@@ -94,8 +94,8 @@ func (h *Host) Table(name string) *ledger.Handle { return h.Ledger.Table(name) }
 // WaitAppliedTimeout is the maximum time that a write waits to be applied on this node.
 const WaitAppliedTimeout = 5 * time.Second
 
-// WaitApplied waits until this node has applied all committed entries, so that a caller can read its own writes. A timeout
-// is only logged, because the write remains committed.
+// WaitApplied waits until this node has applied all committed entries, so that a caller can read its own writes. A
+// timeout is only logged, because the write remains committed.
 func (h *Host) WaitApplied(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, WaitAppliedTimeout)
 	defer cancel()
@@ -179,6 +179,7 @@ func (h *Host) FinishProposal(ctx context.Context, err error) error {
 
 // Parent returns the site that has authority over this one, or nil at the top site.
 func (h *Host) Parent() *wire.Parent {
+	// The parent is the site at which this site enrolled, unless the topology document has moved it.
 	enrolledAt := h.Enrolment()
 	if moved := h.Lineage.Document().Place(h.Site).Parent.String(); moved != "" && moved != enrolledAt.GetSite() {
 		return &wire.Parent{Site: moved}
@@ -186,8 +187,8 @@ func (h *Host) Parent() *wire.Parent {
 	return enrolledAt
 }
 
-// AuditDisclosure records in the audit trail which data is shown to the caller, and why. If it fails, the data must not be
-// shown.
+// AuditDisclosure records in the audit trail which data is shown to the caller, and why. If it fails, the data must not
+// be shown.
 func (h *Host) AuditDisclosure(ctx context.Context, object, what, reason string) error {
 	body, err := (&audit.Disclosure{Object: object, What: what, Why: reason}).Encode()
 	if err != nil {
