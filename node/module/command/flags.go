@@ -25,7 +25,7 @@ type Flags struct {
 	Env  Env
 	Args []string
 
-	data, Config, server *string // set only for commands that call a node
+	dataDir, Config, server *string // set only for commands that call a node
 
 	format            string // value of -o
 	yes               bool
@@ -57,7 +57,7 @@ func NewFlags(e Env) *Flags {
 
 // ForNode adds the flags that select the target node.
 func (f *Flags) ForNode() *Flags {
-	f.data = f.String("data", "", "data directory of the node to ask (FENGSUI_DATA)")
+	f.dataDir = f.String("data", "", "data directory of the node to ask (FENGSUI_DATA)")
 	f.Config = f.String("config", "", "configuration file of the node to ask (FENGSUI_CONFIG)")
 	f.server = f.String("server", "", "https://host:port of a node on another machine (FENGSUI_SERVER)")
 	return f
@@ -101,8 +101,8 @@ func (f *Flags) DataDir() (string, error) {
 		return "", err
 	case url != "":
 		return "", Usagef("this works on the files of a node, not on %s: run it on that machine, or give --data", url)
-	case *f.data != "":
-		return *f.data, nil
+	case *f.dataDir != "":
+		return *f.dataDir, nil
 	case *f.Config != "":
 		return dataDirFromConfig(*f.Config)
 	case f.Env.Getenv("FENGSUI_DATA") != "":

@@ -81,7 +81,7 @@ func ConfigEnviron(e Env) []string {
 // ConfigPath returns the path of the target node's configuration file.
 func (f *Flags) ConfigPath() (string, error) {
 	path := *f.Config
-	if path == "" && *f.data == "" {
+	if path == "" && *f.dataDir == "" {
 		path = f.Env.Getenv(config.EnvConfig)
 	}
 	if path != "" && *f.server == "" {
@@ -113,17 +113,17 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 type Action func(ctx context.Context, c *api.Client) error
 
 // ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. declare adds its flags.
-func ForNode(name, args string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
+func ForNode(name, argsUsage string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
 	return Command{
 		Name:    name,
-		Args:    args,
+		Args:    argsUsage,
 		Summary: summary,
 		Help:    help + NodeFlagsHelp,
 		Run: func(ctx context.Context, e Env, given []string) error {
 			f := NewFlags(e).ForNode()
 			do := declare(f)
 			// The usage error names only the required arguments, which come before the first " [".
-			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(args, " [")[0])
+			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(argsUsage, " [")[0])
 			if err != nil {
 				return err
 			}
@@ -136,7 +136,7 @@ func ForNode(name, args string, minArgs, maxArgs int, summary, help string, decl
 // environment.
 func (f *Flags) remoteNode() (string, error) {
 	switch {
-	case *f.data == "" && *f.Config == "":
+	case *f.dataDir == "" && *f.Config == "":
 		return cmp.Or(*f.server, f.Env.Getenv("FENGSUI_SERVER")), nil
 	case *f.server != "":
 		return "", Usagef("--server means another node than --data or --config: give one of them")

@@ -24,9 +24,9 @@ type session struct {
 	// noun is the first word of the command's name. It selects the context for translations.
 	noun       string
 	language   i18n.Language
-	json       bool    // --json, or a machine-readable -o format
-	shaper     *shaper // nil without a machine-readable -o format
-	shape      shape
+	json       bool             // --json, or a machine-readable -o format
+	converter  *formatConverter // nil without a machine-readable -o format
+	shape      outputShape
 	wrote      atomic.Bool // something was written to standard output
 	showsTime  atomic.Bool // the output has a time without a zone
 	customZone atomic.Bool // the user chose a time zone
@@ -44,7 +44,7 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		done:     ctx.Done(),
 		noun:     noun,
 		language: e.defaultLanguage(),
-		shape:    shape{list: verb == "list", stream: verb == "tail"},
+		shape:    outputShape{list: verb == "list", stream: verb == "tail"},
 	}
 	e.session = s
 	onTerminal := e.Terminal || terminal.IsTerminal(e.Stdout)
@@ -65,8 +65,8 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 // End completes the output of a command that returned err, and returns the error to report.
 func (e Env) End(err error) error {
 	s := e.session
-	if s.shaper != nil {
-		err = cmp.Or(err, s.shaper.close(err != nil))
+	if s.converter != nil {
+		err = cmp.Or(err, s.converter.close(err != nil))
 	}
 	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) &&
 		terminal.IsTerminal(e.Stderr) {
@@ -190,8 +190,8 @@ type stream struct {
 func (s *stream) Write(p []byte) (int, error) {
 	if s.isStdout && len(p) > 0 {
 		s.session.wrote.Store(true)
-		if s.session.shaper != nil {
-			return s.session.shaper.Write(p)
+		if s.session.converter != nil {
+			return s.session.converter.Write(p)
 		}
 		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
 			s.session.showsTime.Store(true)

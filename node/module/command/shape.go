@@ -22,8 +22,8 @@ const (
 // Formats lists all output formats.
 var Formats = []string{FormatTable, FormatJSON, FormatJSONL, FormatCSV}
 
-// shape describes the structure of a command's --json output, so that it can be converted to an -o format.
-type shape struct {
+// outputShape describes the structure of a command's --json output, so that it can be converted to an -o format.
+type outputShape struct {
 	list   bool
 	member string // the member of the printed object that holds the rows
 	stream bool
@@ -47,57 +47,57 @@ func (f *Flags) Stream(flags ...string) {
 
 // Format returns the machine-readable format chosen with -o. It returns "" for a table and for --json.
 func (e Env) Format() string {
-	if e.session == nil || e.session.shaper == nil {
+	if e.session == nil || e.session.converter == nil {
 		return ""
 	}
-	return e.session.shaper.format
+	return e.session.converter.format
 }
 
 // maxBufferedBytes limits the size of one JSON value, and the total size of a CSV table, whose columns are known only
 // after the last row.
 const maxBufferedBytes = 256 << 20
 
-// shaper converts a command's --json output to an -o format. It works on bytes, so that it is independent of the
+// formatConverter converts a command's --json output to an -o format. It works on bytes, so that it is independent of the
 // encoder. Output that is not JSON, such as an exported file, passes through unchanged.
-type shaper struct {
+type formatConverter struct {
 	out      io.Writer
 	format   string
-	shape    *shape
+	shape    *outputShape
 	terminal bool
 
 	mu            sync.Mutex
 	pending       []byte // an incomplete value
 	passthrough   bool
-	values        int
-	rows          int
+	valueCount    int
+	rowCount      int
 	buffered      []json.RawMessage // csv: all rows; json: the first row, until a second one arrives
 	bufferedBytes int
 	arrayOpen     bool // the opening bracket was written
 }
 
-func (s *shaper) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.passthrough {
-		return s.out.Write(p)
+func (c *formatConverter) Write(p []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.passthrough {
+		return c.out.Write(p)
 	}
-	s.pending = append(s.pending, p...)
-	if len(s.pending) > maxBufferedBytes {
+	c.pending = append(c.pending, p...)
+	if len(c.pending) > maxBufferedBytes {
 		return 0, errTooLarge
 	}
 	if bytes.IndexByte(p, '\n') < 0 {
 		return len(p), nil
 	}
-	return len(p), s.drain(false)
+	return len(p), c.drain(false)
 }
 
 var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", maxBufferedBytes>>20)
 
 // drain converts the complete JSON values in pending. An incomplete value waits for more input unless atEnd is set. Any
 // other text switches the shaper to passthrough.
-func (s *shaper) drain(atEnd bool) error {
+func (c *formatConverter) drain(atEnd bool) error {
 	for {
-		text := bytes.TrimLeft(s.pending, jsonSpace)
+		text := bytes.TrimLeft(c.pending, jsonSpace)
 		if len(text) == 0 {
 			return nil
 		}
@@ -111,105 +111,105 @@ func (s *shaper) drain(atEnd bool) error {
 		case errors.Is(err, io.ErrUnexpectedEOF) && !atEnd:
 			return nil
 		case err != nil:
-			return s.startPassthrough()
+			return c.startPassthrough()
 		}
-		s.pending = bytes.TrimPrefix(text[len(value):], []byte("\n"))
-		if err := s.addValue(value); err != nil {
+		c.pending = bytes.TrimPrefix(text[len(value):], []byte("\n"))
+		if err := c.addValue(value); err != nil {
 			return err
 		}
 	}
 }
 
-func (s *shaper) startPassthrough() error {
-	s.passthrough = true
-	if s.values > 0 {
-		if err := s.finish(); err != nil {
+func (c *formatConverter) startPassthrough() error {
+	c.passthrough = true
+	if c.valueCount > 0 {
+		if err := c.finish(); err != nil {
 			return err
 		}
 	}
-	_, err := s.out.Write(s.pending)
+	_, err := c.out.Write(c.pending)
 	return err
 }
 
 // addValue adds the rows of one printed value. An array gives a row for each element, null gives none, and any other
 // value is one row.
-func (s *shaper) addValue(v json.RawMessage) error {
-	s.values++
-	if s.shape.member != "" && v[0] == '{' {
+func (c *formatConverter) addValue(v json.RawMessage) error {
+	c.valueCount++
+	if c.shape.member != "" && v[0] == '{' {
 		var members map[string]json.RawMessage
 		if err := json.Unmarshal(v, &members); err != nil {
 			return err
 		}
-		v = members[s.shape.member]
+		v = members[c.shape.member]
 		if v == nil { // omitted when empty
 			return nil
 		}
 	}
 	if v[0] != '[' && v[0] != 'n' {
-		return s.addRow(v)
+		return c.addRow(v)
 	}
-	s.shape.list = true
+	c.shape.list = true
 	var rows []json.RawMessage
 	err := json.Unmarshal(v, &rows)
 	for i := 0; err == nil && i < len(rows); i++ {
-		err = s.addRow(rows[i])
+		err = c.addRow(rows[i])
 	}
 	return err
 }
 
-func (s *shaper) addRow(v json.RawMessage) error {
+func (c *formatConverter) addRow(v json.RawMessage) error {
 	var line bytes.Buffer
 	if err := json.Compact(&line, v); err != nil {
 		return err
 	}
-	s.rows++
+	c.rowCount++
 	compact := []byte(document.EscapeControls(line.String()))
-	if s.format == FormatJSONL || s.shape.stream {
-		_, err := s.out.Write(append(compact, '\n'))
+	if c.format == FormatJSONL || c.shape.stream {
+		_, err := c.out.Write(append(compact, '\n'))
 		return err
 	}
-	s.buffered = append(s.buffered, compact)
-	s.bufferedBytes += len(compact)
-	if s.bufferedBytes > maxBufferedBytes {
+	c.buffered = append(c.buffered, compact)
+	c.bufferedBytes += len(compact)
+	if c.bufferedBytes > maxBufferedBytes {
 		return errTooLarge
 	}
-	if s.format == FormatJSON && s.rows > 1 {
-		return s.flushArrayElements()
+	if c.format == FormatJSON && c.rowCount > 1 {
+		return c.flushArrayElements()
 	}
 	return nil
 }
 
 // flushArrayElements writes the buffered rows as elements of a JSON array.
-func (s *shaper) flushArrayElements() error {
-	for _, row := range s.buffered {
+func (c *formatConverter) flushArrayElements() error {
+	for _, row := range c.buffered {
 		before := ",\n"
-		if !s.arrayOpen {
+		if !c.arrayOpen {
 			before = "[\n"
-			s.arrayOpen = true
+			c.arrayOpen = true
 		}
-		if _, err := s.out.Write(append([]byte(before), row...)); err != nil {
+		if _, err := c.out.Write(append([]byte(before), row...)); err != nil {
 			return err
 		}
 	}
-	s.buffered = nil
-	s.bufferedBytes = 0
+	c.buffered = nil
+	c.bufferedBytes = 0
 	return nil
 }
 
 // finish writes the buffered rows. JSON lines and streams have none, because addRow writes them at once. In the json
 // format, a single row is written without brackets unless the output is a list.
-func (s *shaper) finish() (err error) {
+func (c *formatConverter) finish() (err error) {
 	switch {
-	case s.format == FormatJSONL || s.shape.stream:
-	case s.format == FormatCSV:
-		err = writeCSV(s.out, s.buffered, s.terminal)
-	case s.rows == 0 && s.shape.list:
-		_, err = io.WriteString(s.out, "[]\n")
-	case s.rows == 1 && !s.shape.list:
-		_, err = s.out.Write(append(s.buffered[0], '\n'))
-	case s.rows > 0:
-		if err = s.flushArrayElements(); err == nil {
-			_, err = io.WriteString(s.out, "\n]\n")
+	case c.format == FormatJSONL || c.shape.stream:
+	case c.format == FormatCSV:
+		err = writeCSV(c.out, c.buffered, c.terminal)
+	case c.rowCount == 0 && c.shape.list:
+		_, err = io.WriteString(c.out, "[]\n")
+	case c.rowCount == 1 && !c.shape.list:
+		_, err = c.out.Write(append(c.buffered[0], '\n'))
+	case c.rowCount > 0:
+		if err = c.flushArrayElements(); err == nil {
+			_, err = io.WriteString(c.out, "\n]\n")
 		}
 	}
 	return err
@@ -217,17 +217,17 @@ func (s *shaper) finish() (err error) {
 
 // close writes the remaining output. It writes nothing for a command that failed without output, so that scripts do not
 // mistake the failure for an empty list.
-func (s *shaper) close(failed bool) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (c *formatConverter) close(failed bool) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	var err error
-	if !s.passthrough {
-		err = s.drain(true)
+	if !c.passthrough {
+		err = c.drain(true)
 	}
-	if err == nil && !s.passthrough && (!failed || s.values > 0) {
-		err = s.finish()
+	if err == nil && !c.passthrough && (!failed || c.valueCount > 0) {
+		err = c.finish()
 	}
-	s.passthrough = true
+	c.passthrough = true
 	if err != nil {
 		return fmt.Errorf("write result: %w", err)
 	}

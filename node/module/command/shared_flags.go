@@ -54,16 +54,16 @@ func (f *Flags) applyFormat() {
 		*f.JSON = f.format != FormatTable
 	}
 	s.json = *f.JSON
-	s.shaper = nil
+	s.converter = nil
 	if s.json && f.format != "" {
-		s.shaper = &shaper{
+		s.converter = &formatConverter{
 			out:      terminal.Unwrap(f.Env.Stdout),
 			format:   f.format,
 			shape:    &s.shape,
 			terminal: terminal.IsTerminal(f.Env.Stdout),
 		}
 		if s.stdout != nil {
-			s.shaper.out = s.stdout
+			s.converter.out = s.stdout
 		}
 	}
 }
@@ -163,7 +163,7 @@ func (f *Flags) flagError(err error) error {
 // CommonFlags handles the common flags for a command whose own flags are parsed by another package. It removes --lang
 // and -o from args, and adds --json if the -o format needs it. endless means that the command prints until it is
 // interrupted.
-func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
+func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	var common, rest []string
 	for i := 0; i < len(args); i++ {
 		switch name, _, hasValue := SplitFlag(args[i]); {
@@ -183,7 +183,7 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 	}
 	f := NewFlags(e)
 	f.Rows("")
-	if endless {
+	if streaming {
 		f.Stream()
 	}
 	err := f.ParseArgs(common, 0, 0, "")
@@ -269,4 +269,4 @@ func (f *Flags) Complete(name string, c Completer) { f.completers[name] = c }
 func (f *Flags) Completer(name string) Completer { return f.completers[name] }
 
 // TargetsNode reports whether ForNode was called.
-func (f *Flags) TargetsNode() bool { return f.data != nil }
+func (f *Flags) TargetsNode() bool { return f.dataDir != nil }
