@@ -30,10 +30,11 @@ type Flags struct {
 	format            string // value of -o
 	yes               bool
 	waitValueOptional bool // --wait may be given without a duration
-	streamFlags       []string
-	hidden            map[string]bool // older flags, omitted from suggestions and completion
-	skipInVisit       map[string]bool // common flags and aliases
-	completers        map[string]Completer
+	// streamFlags names the flags that make the command print until it is interrupted.
+	streamFlags []string
+	hidden      map[string]bool // older flags, omitted from suggestions and completion
+	skipInVisit map[string]bool // common flags and aliases
+	completers  map[string]Completer
 }
 
 // NewFlags returns the flags that every command has.
@@ -69,6 +70,8 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) erro
 	f.declareCommon()
 	defer f.applyFormat()
 	args = f.preprocessArgs(args)
+	// Package flag stops at the first positional argument, so collect that argument and parse again. Everything after
+	// "--" is positional.
 	for len(args) > 0 {
 		if err := f.FlagSet.Parse(args); err != nil {
 			return f.flagError(err)

@@ -91,7 +91,7 @@ func (f *Flags) ConfigPath() (string, error) {
 	return filepath.Join(dir, config.FileName), err
 }
 
-// LoadConfig loads the target node's configuration, with overrides from the environment and s.
+// LoadConfig loads the target node's configuration, with overrides from the environment and flags.
 func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	path, err := f.ConfigPath()
 	if err != nil {

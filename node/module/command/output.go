@@ -168,7 +168,8 @@ func Poll(ctx context.Context, e Env, wait bool, check func() (awaited string, e
 	}
 }
 
-// PrintBlindSpots writes each blind spot with the advice for fixing it.
+// PrintBlindSpots writes each blind spot (a gap in what is monitored) with the advice for fixing it. A mere note gets
+// no advice.
 func PrintBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
 	labels := map[string]api.Wording{
 		api.SeverityBlind:   {ZH: "盲区", EN: "BLIND"},

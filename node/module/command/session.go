@@ -25,7 +25,7 @@ type session struct {
 	noun       string
 	language   i18n.Language
 	json       bool             // --json, or a machine-readable -o format
-	converter  *formatConverter // nil without a machine-readable -o format
+	converter  *formatConverter // converts --json output to the -o format; nil without a machine-readable one
 	shape      outputShape
 	wrote      atomic.Bool // something was written to standard output
 	showsTime  atomic.Bool // the output has a time without a zone
@@ -44,7 +44,9 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		done:     ctx.Done(),
 		noun:     noun,
 		language: e.defaultLanguage(),
-		shape:    outputShape{list: verb == "list", stream: verb == "tail"},
+		// The verb implies the structure of the output. The command can still declare it with Flags.Rows or
+		// Flags.Stream.
+		shape: outputShape{list: verb == "list", stream: verb == "tail"},
 	}
 	e.session = s
 	onTerminal := e.Terminal || terminal.IsTerminal(e.Stdout)
@@ -68,10 +70,13 @@ func (e Env) End(err error) error {
 	if s.converter != nil {
 		err = cmp.Or(err, s.converter.close(err != nil))
 	}
+	// If the only output was an empty table, tell a user at a terminal that there were no results.
 	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) &&
 		terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
+	// If times were printed without a zone, the user chose none, and this machine is not on Beijing time, tell a user
+	// at a terminal which zone they are in.
 	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) &&
 		beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")

@@ -57,8 +57,8 @@ func (e Env) Format() string {
 // after the last row.
 const maxBufferedBytes = 256 << 20
 
-// formatConverter converts a command's --json output to an -o format. It works on bytes, so that it is independent of the
-// encoder. Output that is not JSON, such as an exported file, passes through unchanged.
+// formatConverter converts a command's --json output to an -o format. It works on bytes, so that it is independent of
+// the encoder. Output that is not JSON, such as an exported file, passes through unchanged.
 type formatConverter struct {
 	out      io.Writer
 	format   string
@@ -94,7 +94,7 @@ func (c *formatConverter) Write(p []byte) (int, error) {
 var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", maxBufferedBytes>>20)
 
 // drain converts the complete JSON values in pending. An incomplete value waits for more input unless atEnd is set. Any
-// other text switches the shaper to passthrough.
+// other text switches the converter to passthrough.
 func (c *formatConverter) drain(atEnd bool) error {
 	for {
 		text := bytes.TrimLeft(c.pending, jsonSpace)
@@ -145,6 +145,7 @@ func (c *formatConverter) addValue(v json.RawMessage) error {
 			return nil
 		}
 	}
+	// The value is neither an array nor null.
 	if v[0] != '[' && v[0] != 'n' {
 		return c.addRow(v)
 	}

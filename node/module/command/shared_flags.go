@@ -107,6 +107,7 @@ func (f *Flags) preprocessArgs(args []string) []string {
 		if !hasValue && i+1 < len(args) {
 			value = args[i+1]
 		}
+		// A --wait that has no "=value" and is not followed by a duration stands alone.
 		if _, err := time.ParseDuration(value); name == "wait" && f.waitValueOptional && !hasValue && err != nil {
 			args[i] = "--wait=true"
 			continue
@@ -161,7 +162,7 @@ func (f *Flags) flagError(err error) error {
 }
 
 // CommonFlags handles the common flags for a command whose own flags are parsed by another package. It removes --lang
-// and -o from args, and adds --json if the -o format needs it. endless means that the command prints until it is
+// and -o from args, and adds --json if the -o format needs it. streaming means that the command prints until it is
 // interrupted.
 func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	var common, rest []string
@@ -197,6 +198,7 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 // declared. Visit and ApplyGivenFlags see the flag under that name, whichever name was typed.
 func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
+	// The target is the first of the names that is already declared.
 	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
 	for _, name := range names {
 		f.hidden[name] = name != listed

@@ -57,6 +57,7 @@ func DecodeJSON(raw []byte, v any) error {
 	var mistyped *json.UnmarshalTypeError
 	switch {
 	case err == nil:
+		// Full-width and no-break spaces are tolerated after the document.
 		if rest := bytes.TrimLeft(text[in.InputOffset():], jsonSpace+"\u3000\u00a0"); len(rest) > 0 {
 			return errorAt(text, len(text)-len(rest), "text follows the end of the JSON document; remove it")
 		}
@@ -135,6 +136,7 @@ func syntaxError(text []byte, offset int, cause string) error {
 		offset = len(before)
 	case inString && r == '\n':
 		cause = "a closing quote is missing"
+	// Inside a string, a printable character stops the decoder only in an invalid escape sequence.
 	case inString && r >= ' ':
 		offset = bytes.LastIndexByte(text[:offset], '\\')
 		cause = `a backslash that escapes nothing; type \\`
