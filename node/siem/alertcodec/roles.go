@@ -90,6 +90,7 @@ func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool)
 		}
 		return r, func(s alert.Side) bool { return slices.Contains(m[labelInside], s.String()) }
 	}
+	// An address counts as inside if it is private, or if the origin labelled its end of the flow with a zone.
 	guessInside := func(at netip.Addr) bool {
 		return correlate.Private(at) || at == a.Src.Addr() && len(m[zone.LabelSource]) > 0 ||
 			at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
