@@ -117,7 +117,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	}
 	var b, missing event.Batch
 	for m.store.Generation(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
-		changed := m.ledger.Watch()
+		ledgerChanged := m.ledger.Watch()
 		next, atEnd, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
 			return err
@@ -139,7 +139,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		m.setPosition(from, generation)
 		if atEnd {
 			m.checked.Store(rechecks)
-			m.wait(ctx, changed)
+			m.wait(ctx, ledgerChanged)
 		}
 	}
 	return nil
