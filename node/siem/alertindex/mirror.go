@@ -28,13 +28,14 @@ const (
 	// batchDelay is how long new alerts wait to be batched. An insert for each commit would compete with the alert's
 	// upload, on every node.
 	batchDelay = 200 * time.Millisecond
-	// catchUpTimeout is how long Current waits for the mirror to catch up.
+	// catchUpTimeout is how long IsUpToDate waits for the mirror to catch up.
 	catchUpTimeout = 500 * time.Millisecond
 )
 
 // Ledger is the source of alerts: the site's replicated state. It keeps urgent and other alerts in two journals, so a
 // records.Position is a pair of positions, each starting at 1.
 type Ledger interface {
+	// Numbered fills b with up to limit alerts, starting at from. end reports whether it reached the end of the ledger.
 	Numbered(
 		ctx context.Context, from records.Position, b *event.Batch, limit int,
 	) (next records.Position, end bool, err error)
@@ -42,7 +43,8 @@ type Ledger interface {
 	Watch() <-chan struct{}
 }
 
-// Store is the destination of alerts.
+// Store is the destination of alerts. Generation changes whenever its storage engine restarts, and is 0 while no engine
+// runs.
 type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Query(ctx context.Context, c event.Class, q victorialogs.Query, show func(victorialogs.Row) error) error
@@ -60,7 +62,7 @@ type Mirror struct {
 	node      string        // the site/node whose rows belong to this mirror
 	retention time.Duration // older alerts are not sent, because the store would not keep them
 	log       *slog.Logger
-	flushNow  chan struct{} // Current is waiting, so skip batchDelay
+	flushNow  chan struct{} // IsUpToDate is waiting, so skip batchDelay
 
 	rechecks atomic.Uint64 // calls of Recheck
 	checked  atomic.Uint64 // how many of them have completed
@@ -245,8 +247,8 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	return nil
 }
 
-// Current reports whether every alert that the ledger had at the time of the call is searchable in the store. It waits
-// briefly for the mirror to catch up.
+// IsUpToDate reports whether every alert that the ledger had at the time of the call is searchable in the store. It
+// waits briefly for the mirror to catch up.
 func (m *Mirror) Current(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
