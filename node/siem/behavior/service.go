@@ -31,13 +31,13 @@ const (
 // Service holds the scenarios and the model that are in force. Set its fields before first use. After that it is safe
 // for concurrent use.
 type Service struct {
-	HomeNet string              // the site's addresses, in rule syntax
-	Vars    map[string]string   // variables that HomeNet may refer to
-	Values  map[string][]string // values of placeholders
-	Places  *place.Table        // may be nil
-	File    string              // stores the baselines
-	Sealer  *gmcrypto.Sealer
-	Use     func(engine.Detector) // installs the detector; called with nil when no scenario is on
+	HomeNet         string              // the site's addresses, in rule syntax
+	Vars            map[string]string   // variables that HomeNet may refer to
+	Values          map[string][]string // values of placeholders
+	Places          *place.Table        // may be nil
+	File            string              // stores the baselines
+	Sealer          *gmcrypto.Sealer
+	InstallDetector func(engine.Detector) // installs the detector; called with nil when no scenario is on
 
 	memory scenario.Memory
 
@@ -62,8 +62,8 @@ func (svc *Service) homeNet() string {
 	return svc.HomeNet
 }
 
-// Inside parses a home network, and returns a function that reports whether an address belongs to it.
-func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
+// HomeNetMatcher parses a home network, and returns a function that reports whether an address belongs to it.
+func HomeNetMatcher(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
 	set, err := address.Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
 		value, ok := vars[name]
 		return value, ok
@@ -106,7 +106,7 @@ type Scenarios struct{ *Service }
 func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, err := Inside(s.homeNet(), s.Vars)
+	_, err := HomeNetMatcher(s.homeNet(), s.Vars)
 	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
 		list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values})
@@ -155,16 +155,16 @@ type Models struct{ *Service }
 // Build implements policy.Builder. A node uses only the model of the highest site.
 func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var model *dnswatch.Model
-	var taken policy.Key
+	var chosen policy.Key
 	refused := map[policy.Key]string{}
 	for _, d := range sortHighestFirst(docs) {
 		if model != nil {
-			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", taken)
+			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", chosen)
 		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
 			model = m
-			taken = d.Key
+			chosen = d.Key
 		}
 	}
 	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused
@@ -190,12 +190,12 @@ func (svc *Service) rebuild(set func()) (err error) {
 	list := scenario.Enabled(slices.Concat(svc.issued, slices.DeleteFunc(slices.Clone(svc.builtin), replaced)))
 	if len(list) == 0 {
 		if len(svc.running) > 0 {
-			svc.Use(nil)
+			svc.InstallDetector(nil)
 		}
 		svc.running = nil
 		return nil
 	}
-	inside, err := Inside(svc.HomeNet, svc.Vars)
+	inside, err := HomeNetMatcher(svc.HomeNet, svc.Vars)
 	if err != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func (svc *Service) rebuild(set func()) (err error) {
 		}
 	}
 	svc.running = list
-	svc.Use(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: svc.Places}, model, &svc.memory))
+	svc.InstallDetector(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: svc.Places}, model, &svc.memory))
 	return nil
 }
 

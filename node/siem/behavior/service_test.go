@@ -35,10 +35,10 @@ func TestBaselinesOutliveARestartSealed(t *testing.T) {
 	for life, hour := range []int{9, 24 + 20} {
 		var detector engine.Detector
 		b := &Service{
-			HomeNet: "10.0.0.0/8",
-			File:    file,
-			Sealer:  must(gmcrypto.NewSealer(make([]byte, 16))),
-			Use:     func(d engine.Detector) { detector = d },
+			HomeNet:         "10.0.0.0/8",
+			File:            file,
+			Sealer:          must(gmcrypto.NewSealer(make([]byte, 16))),
+			InstallDetector: func(d engine.Detector) { detector = d },
 		}
 		must(0, b.Restore())
 		install, _ := Scenarios{b}.Build([]policy.Document{hours("440000")})
@@ -66,7 +66,7 @@ func TestACountyCannotDisplaceAScenario(t *testing.T) {
 }
 
 func TestOnlyScenariosWithBaselinesCountAsLearning(t *testing.T) {
-	b := &Service{HomeNet: "any", Use: func(engine.Detector) {}}
+	b := &Service{HomeNet: "any", InstallDetector: func(engine.Detector) {}}
 	plain := hours("440000")
 	plain.Name, plain.Body = "plain", []byte(
 		"{scenario: plain, title: Plain, by: user.name, steps: {match: {user.name: '*'}}}")

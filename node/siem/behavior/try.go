@@ -101,7 +101,7 @@ func (c *countingSink) Event(e *event.Event) {
 func Try(
 	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
 ) (found []Finding, events int, err error) {
-	inside, err := Inside(homeNet, nil)
+	inside, err := HomeNetMatcher(homeNet, nil)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -156,7 +156,7 @@ type Verdict struct {
 
 // ScoreNames scores the domain name in the first column of each line. With batches, every dnswatch.Batch consecutive
 // names are scored together, like those of one host, and rest is the number left over.
-func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (rest int, err error) {
+func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (leftOver int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
 	}
@@ -174,8 +174,8 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		name := dnswatch.Split(columns[0])
 		v.Name = cmp.Or(v.Name, columns[0])
 		v.Score = v.Score + m.ScoreName(name)/float64(batchSize)
-		rest = rest + 1
-		if rest < batchSize {
+		leftOver = leftOver + 1
+		if leftOver < batchSize {
 			continue
 		}
 		v.Generated = v.Score > threshold
@@ -188,7 +188,7 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		if err := show(v); err != nil {
 			return 0, err
 		}
-		v, rest = Verdict{}, 0
+		v, leftOver = Verdict{}, 0
 	}
-	return rest, nil
+	return leftOver, nil
 }

@@ -147,7 +147,7 @@ func (ad *Addresses) save() error {
 
 // SetHome changes which addresses are the site's own.
 func (ad *Addresses) SetHome(rule string, vars map[string]string) error {
-	inside, err := behavior.Inside(rule, vars)
+	inside, err := behavior.HomeNetMatcher(rule, vars)
 	if err != nil {
 		return err
 	}

@@ -36,13 +36,13 @@ func (m *Module) openEngine() error {
 		}
 	}
 	m.Watch = &behavior.Service{
-		HomeNet: m.Config.HomeNet,
-		Vars:    m.Config.Vars,
-		Values:  m.Rules.Values,
-		Places:  m.enrich.Places,
-		File:    filepath.Join(m.Config.Data, "baselines"),
-		Sealer:  m.Cred.Sealer,
-		Use:     func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
+		HomeNet:         m.Config.HomeNet,
+		Vars:            m.Config.Vars,
+		Values:          m.Rules.Values,
+		Places:          m.enrich.Places,
+		File:            filepath.Join(m.Config.Data, "baselines"),
+		Sealer:          m.Cred.Sealer,
+		InstallDetector: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
 	m.applyLimits()
 	if err := m.Watch.Restore(); err != nil {
