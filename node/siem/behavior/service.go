@@ -28,8 +28,8 @@ const (
 	sealContext  = "baselines"
 )
 
-// Service holds the scenarios and the model that are in force. Set its fields before first use. After that it is safe
-// for concurrent use.
+// Service holds the scenarios (rules that detect behaviour over time) and the domain name model that are in force. Set
+// its fields before first use. After that it is safe for concurrent use.
 type Service struct {
 	HomeNet         string              // the site's addresses, in rule syntax
 	Vars            map[string]string   // variables that HomeNet may refer to
@@ -170,6 +170,7 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused
 }
 
+// sortHighestFirst orders documents by key. A key begins with the issuer's site code, so higher sites come first.
 func sortHighestFirst(docs []policy.Document) []policy.Document {
 	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Compare(a.String(), b.String())
@@ -251,7 +252,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// SetMaxKeys sets how many keys all scenarios together may hold. Call it before the first scenario is built.
+// SetMaxKeys sets how many keys (tracked entities, such as hosts) all scenarios together may hold. Call it before the
+// first scenario is built.
 func (svc *Service) SetMaxKeys(keys int) { svc.memory.KeysMax = keys }
 
 // Keys returns how many keys the scenarios hold, and how many they have dropped.

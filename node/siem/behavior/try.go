@@ -155,11 +155,12 @@ type Verdict struct {
 }
 
 // ScoreNames scores the domain name in the first column of each line. With batches, every dnswatch.Batch consecutive
-// names are scored together, like those of one host, and rest is the number left over.
+// names are scored together, like those of one host, and leftOver is the number of names in the incomplete last batch.
 func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (leftOver int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
 	}
+	// NameAbove and BatchAbove are the scores above which a name or a batch counts as generated.
 	batchSize, threshold := 1, m.NameAbove
 	if batches {
 		batchSize = dnswatch.Batch
@@ -168,6 +169,7 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 	var v Verdict
 	for line := range strings.Lines(string(text)) {
 		columns := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(",;\" \t\r\n\ufeff", r) })
+		// Skip empty lines, comments and a CSV header.
 		if len(columns) == 0 || columns[0][0] == '#' || columns[0] == "domain" {
 			continue
 		}
