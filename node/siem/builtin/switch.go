@@ -28,13 +28,13 @@ const (
 )
 
 // MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
-func MarkNewSite(data string) error {
-	return durable.WriteFile(filepath.Join(data, newSiteMarkerFile),
+func MarkNewSite(dataDir string) error {
+	return durable.WriteFile(filepath.Join(dataDir, newSiteMarkerFile),
 		[]byte("Built-in detection is switched on at the first start.\n"), 0o600)
 }
 
-func isMarkedNew(data string) bool {
-	_, err := os.Stat(filepath.Join(data, newSiteMarkerFile))
+func isMarkedNew(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, newSiteMarkerFile))
 	return err == nil
 }
 
@@ -91,7 +91,7 @@ func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (
 
 // issueSwitches issues one of the site's policies with more switches, and returns its version. Without switches, it
 // only creates the initial policy of a new site.
-func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
+func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.Switches) (uint64, error) {
 	policies := s.cfg.Policies()
 	history, err := policies.Store.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
 	if err != nil {
@@ -102,7 +102,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.S
 	switch {
 	case newest == nil && name == NameSite && s.cfg.Founder && isMarkedNew(s.cfg.Data):
 		list = allOn()
-	case len(more) == 0:
+	case len(added) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
 		body, err := policies.Store.Body(history.Version(newest.GetVersion()))
@@ -118,7 +118,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.S
 				"the policy builtin %s cannot be read: %v", name, err)
 		}
 	}
-	for _, one := range more {
+	for _, one := range added {
 		list = list.With(one, catalog.Detections())
 	}
 	if len(list) > builtin.SwitchesMax {
