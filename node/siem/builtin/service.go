@@ -91,6 +91,7 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 		list, err := builtin.ParseSwitches(string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
+			// The "site" policies of other issuers are ignored.
 		} else if d.Name != NameSite || d.Key == s.key(NameSite) {
 			parsed = append(parsed, document{d.Key, d.Version, list})
 		}

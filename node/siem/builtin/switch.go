@@ -133,6 +133,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 		First:    newest == nil,
 	}
 	if name == NameSite {
+		// Restrict the policy to this site, without the sites below.
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}
 	doc, err := policies.Publisher.Issue(ctx, draft)
