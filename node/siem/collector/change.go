@@ -119,7 +119,7 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 	}
 }
 
-// Remove stops and removes an input. Its logs are kept, and its read positions are kept for Config.PositionsKept.
+// Remove stops and removes an input. Its logs are kept, and its read positions are kept for Config.PositionRetention.
 func (c *Collector) Remove(name string) {
 	in := c.inputByName(name)
 	if in == nil {

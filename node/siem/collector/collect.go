@@ -41,7 +41,7 @@ type Config struct {
 	Packs        *normalize.Packs            // mapping packs that parse lines into fields
 	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
 	Address      func(e *event.Event)        // enriches an event with information about its addresses; may be nil
-	Silent       func(s Silence)             // called once when a sender has stopped sending
+	OnSilence    func(s Silence)             // called once when a sender has stopped sending
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
 	Dir          string                      // directory of the read positions
 	Retention    time.Duration               // retention of logs; older timestamps are not trusted
@@ -51,7 +51,7 @@ type Config struct {
 
 	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
-	PositionsKept time.Duration // how long the positions of a removed input are kept; 0 = for ever
+	PositionRetention time.Duration // how long the positions of a removed input are kept; 0 = for ever
 	// reports whether an input is configured, even if it cannot be added; may be nil
 	Configured func(input string) bool
 	RemoveFile func(path string) error // deletes a position file; nil = durable.Remove
@@ -225,8 +225,8 @@ func (c *Collector) checkSilentSenders(now time.Time) {
 			silences[silencesMax-1].Others = more
 		}
 		for _, s := range silences {
-			if c.cfg.Silent != nil {
-				c.cfg.Silent(s)
+			if c.cfg.OnSilence != nil {
+				c.cfg.OnSilence(s)
 			}
 		}
 	}

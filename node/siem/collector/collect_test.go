@@ -323,7 +323,7 @@ func TestSilentSendersMakeRoom(t *testing.T) {
 	m := &memory{}
 	c := collector(m, nil)
 	var told []Silence
-	c.cfg.Silent = func(s Silence) { told = append(told, s) }
+	c.cfg.OnSilence = func(s Silence) { told = append(told, s) }
 	in, o := c.inputs[0], c.open(logs.Shed, 0)
 	send := func(s *logs.Sender, lines int) {
 		for range lines {
@@ -393,7 +393,7 @@ func TestInputsRunAgainAndSendersFallSilent(t *testing.T) {
 			return nil
 		})
 		var silent atomic.Int32
-		c.cfg.Silent = func(Silence) { silent.Add(1) }
+		c.cfg.OnSilence = func(Silence) { silent.Add(1) }
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- c.Run(ctx) }()

@@ -286,7 +286,7 @@ func (in *input) Log() *slog.Logger { return in.log }
 // Status is the current state of one input.
 type Status struct {
 	Name, Kind, State string
-	At                []string // addresses that it listens on
+	ListenAddrs       []string // addresses that it listens on
 	Err               error
 	Unreadable        []logs.UnreadableFile // files that are currently unreadable, by path
 	Senders           []logs.SenderStatus   // the busiest first
@@ -299,12 +299,12 @@ func (c *Collector) Status() []Status {
 	for _, in := range c.list() {
 		in.mu.Lock()
 		s := Status{
-			Name:       in.Name,
-			Kind:       in.Kind,
-			State:      cmp.Or(in.state, StateWaiting),
-			At:         slices.Clone(in.listenAddrs),
-			Err:        in.err,
-			Unreadable: in.unreadable,
+			Name:        in.Name,
+			Kind:        in.Kind,
+			State:       cmp.Or(in.state, StateWaiting),
+			ListenAddrs: slices.Clone(in.listenAddrs),
+			Err:         in.err,
+			Unreadable:  in.unreadable,
 		}
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
 			status := in.forgotten

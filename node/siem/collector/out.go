@@ -43,27 +43,27 @@ func (w *lineWriter) lockWorker() *worker {
 			return w.workers[at]
 		}
 	}
-	d := w.workers[w.lastWorker]
-	d.mu.Lock()
-	return d
+	preferred := w.workers[w.lastWorker]
+	preferred.mu.Lock()
+	return preferred
 }
 
 // Line implements logs.Out.
 func (w *lineWriter) Line(from *logs.Sender, raw []byte) error {
-	return w.withWorker(func(d *worker) error { return w.trackHeld(d, from, d.processLine(from, raw)) })
+	return w.withWorker(func(wk *worker) error { return w.trackHeld(wk, from, wk.processLine(from, raw)) })
 }
 
 // Event implements logs.Out.
 func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) error {
-	return w.withWorker(func(d *worker) error { return w.trackHeld(d, from, d.processFields(from, fill)) })
+	return w.withWorker(func(wk *worker) error { return w.trackHeld(wk, from, wk.processFields(from, fill)) })
 }
 
 // trackHeld remembers a sender whose line is held back, and returns err.
-func (w *lineWriter) trackHeld(d *worker, from *logs.Sender, err error) error {
-	if d.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // datagrams are never acknowledged
+func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
+	if wk.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // datagrams are never acknowledged
 		w.held = append(w.held, from)
 	}
-	d.held = false
+	wk.held = false
 	return err
 }
 
@@ -80,9 +80,9 @@ func (w *lineWriter) saveHeld() error {
 		}
 	}
 	w.held = nil
-	for _, d := range w.workers { // another goroutine may have joined or flushed a fragment, on any worker
-		d.mu.Lock()
-		if err := d.flushAndUnlock(math.MaxInt64); err != nil {
+	for _, wk := range w.workers { // another goroutine may have joined or flushed a fragment, on any worker
+		wk.mu.Lock()
+		if err := wk.flushAndUnlock(math.MaxInt64); err != nil {
 			return err
 		}
 	}
@@ -106,14 +106,14 @@ func (w *lineWriter) withWorker(work func(*worker) error) error {
 	if w.onFull == logs.Refuse && w.c.waiting.Load() > 0 {
 		return logs.ErrFull
 	}
-	d := w.lockWorker()
-	defer d.mu.Unlock()
+	wk := w.lockWorker()
+	defer wk.mu.Unlock()
 	pending := &w.pending[w.lastWorker]
 	if pending.batch == 0 {
-		pending.lost = d.lostBatches
+		pending.lost = wk.lostBatches
 	}
-	pending.batch = d.batchCount + 1
-	return work(d)
+	pending.batch = wk.batchCount + 1
+	return work(wk)
 }
 
 // Commit implements logs.Out.
@@ -127,14 +127,14 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 		}
 	}
 	wrote := false
-	for i, d := range w.workers {
+	for i, wk := range w.workers {
 		pending := w.pending[i]
 		if pending.batch == 0 {
 			continue
 		}
 		wrote = true
 		w.pending[i] = pendingBatch{}
-		if err := d.flushPending(pending); err != nil {
+		if err := wk.flushPending(pending); err != nil {
 			return err
 		}
 	}

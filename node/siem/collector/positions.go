@@ -24,9 +24,9 @@ var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
 // owner lists the position files of one input, and how long ago the input was removed.
 type owner struct {
-	Files   map[string]bool `json:"files"`
-	Removed time.Duration   `json:"removed,omitempty"`
-	// when Removed was last updated; zero while the input is configured
+	Files      map[string]bool `json:"files"`
+	RemovedFor time.Duration   `json:"removed,omitempty"`
+	// when RemovedFor was last updated; zero while the input is configured
 	Checked time.Time `json:"checked,omitzero"`
 }
 
@@ -37,7 +37,7 @@ type owners struct {
 	changed bool // changed since it was last saved
 }
 
-func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionsKept > 0 }
+func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionRetention > 0 }
 
 func (c *Collector) loadOwners() {
 	c.owners.byInput = map[string]*owner{}
@@ -86,7 +86,7 @@ func (c *Collector) resetPositionExpiry(input string) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
-		o.Removed = 0
+		o.RemovedFor = 0
 		o.Checked = time.Time{}
 		c.owners.changed = true
 		c.saveOwnersLocked()
@@ -120,23 +120,23 @@ func (c *Collector) agePositions(ctx context.Context) {
 	}
 }
 
-// expirePositions deletes the positions of inputs that have been removed for PositionsKept.
+// expirePositions deletes the positions of inputs that have been removed for PositionRetention.
 func (c *Collector) expirePositions(now time.Time) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	for name, o := range c.owners.byInput {
 		if c.inputByName(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
 			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
-			o.Removed = 0
+			o.RemovedFor = 0
 			o.Checked = time.Time{}
 			continue
 		}
 		if !o.Checked.IsZero() {
-			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
+			o.RemovedFor += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
 		o.Checked = now
 		c.owners.changed = true
-		if o.Removed < c.cfg.PositionsKept {
+		if o.RemovedFor < c.cfg.PositionRetention {
 			continue
 		}
 		if err := c.deletePositions(o); err != nil {

@@ -21,7 +21,7 @@ func noError(t *testing.T, err error) {
 // keeping returns a collector whose inputs each have a position, which is kept for ten days after they are removed.
 func keeping(t *testing.T, names ...string) *Collector {
 	cfg := collector(&memory{}, nil).cfg
-	cfg.Dir, cfg.PositionsKept, cfg.Inputs = t.TempDir(), 10*day, nil
+	cfg.Dir, cfg.PositionRetention, cfg.Inputs = t.TempDir(), 10*day, nil
 	c := New(cfg)
 	for _, name := range names {
 		noError(t, c.Add(t.Context(), Input{Name: name}))

@@ -90,7 +90,7 @@ func TestTheSameLinesByEveryWayIn(t *testing.T) {
 		defer tick.Stop()
 		go func() { done <- c.Run(ctx) }()
 		for n := 0; n < len(lines) && ctx.Err() == nil; n, _ = m.counts() {
-			if at := c.Status()[0].At; send != nil && len(at) > 0 {
+			if at := c.Status()[0].ListenAddrs; send != nil && len(at) > 0 {
 				send(at[0])
 				send = nil
 			}
