@@ -148,6 +148,7 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	if claimed := time.Unix(0, e.Time); e.Time == 0 {
 		e.Time = e.Ingest
 	} else if !w.c.isPlausible(claimed, now) {
+		// Keep the implausible timestamp in a separate field, and use the arrival time instead.
 		e.At(event.TimeClaimed, claimed)
 		e.Time = e.Ingest
 	}
@@ -168,6 +169,7 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	}
 	w.batch.Add(e)
 	w.senders = append(w.senders, from)
+	// Flush when the batch is full, or after every line while the journal is failing.
 	if w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes || w.blocking && w.c.journalFailing.Load() {
 		return w.flushBatch()
 	}
@@ -193,6 +195,7 @@ func (w *worker) flushBatch() error {
 		w.senders = w.senders[:0]
 		w.batchCount++
 	}()
+	// Remember the newest lines of each input for display.
 	w.keepLast()
 	err := w.appendToJournal()
 	if w.blocking {

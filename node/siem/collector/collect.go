@@ -72,7 +72,8 @@ type Input struct {
 	Unit string // organization its senders belong to
 	Pack string // mapping pack of its lines; "" = found by the line
 	Zone *time.Location
-	Run  logs.Input
+	// Run is the implementation that receives or fetches the logs.
+	Run logs.Input
 
 	Encoding string // as logs.ParseEncoding returns it
 }
@@ -176,7 +177,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			c.saveLayouts() // covers senders that get no acknowledgements
 			c.saveOwners()
 		case <-decay.C:
-			// Forget halves each sender's longest recorded pause, so that one long gap does not count forever.
+			// Halve each sender's longest recorded pause, so that one long gap does not count forever.
 			c.eachSender(func(s *logs.Sender) { s.DecayLongestGap() })
 		}
 	}
@@ -235,7 +236,7 @@ func (c *Collector) checkSilentSenders(now time.Time) {
 // countLine counts a line for its sender.
 func (c *Collector) countLine(from *logs.Sender, size int, now int64) {
 	from.CountLine(size, now)
-	// Back reports whether the sender had been dropped as silent. If so, track it again.
+	// If the sender had been dropped as silent, track it again.
 	if from.ClearEvicted() {
 		for _, in := range c.list() {
 			if in.Name == from.Input {

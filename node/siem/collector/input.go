@@ -134,6 +134,7 @@ func (in *input) Standby(standby bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if standby {
+		// Another node runs the input, so this node forgets its senders and keeps only their totals.
 		in.state = StateStandby
 		in.err = nil
 		in.unreadable = nil

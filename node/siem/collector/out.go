@@ -12,7 +12,9 @@ import (
 
 // lineWriter implements logs.Out for one goroutine.
 type lineWriter struct {
-	c          *Collector
+	c *Collector
+	// onFull selects the behaviour when the journal is full: Wait blocks, Refuse returns ErrFull, and Shed drops the
+	// lines.
 	onFull     logs.Full
 	workers    []*worker
 	lastWorker int            // index of the worker that it used last
