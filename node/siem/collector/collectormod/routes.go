@@ -144,7 +144,7 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 		Summary: "How far the first steps at this node are",
 	},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })
-	type skip struct {
+	type skipInput struct {
 		Step string `path:"step" maxLength:"32"`
 		Body SkipRequest
 	}
@@ -155,7 +155,7 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 		Need:    user.RightSystem,
 		Summary: "Say that a step does not apply at this node",
 	},
-		func(ctx context.Context, in *skip) (api.Setup, error) {
+		func(ctx context.Context, in *skipInput) (api.Setup, error) {
 			if err := auditChange(ctx, r, "skip-setup-step", in.Step, in.Body,
 				settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
 				return api.Setup{}, err
@@ -197,7 +197,7 @@ func collectRoutes(
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.CollectorItem, error) {
 			return save(ctx, "add-"+idSuffix, "", in.Body)
 		})
-	type change struct {
+	type changeInput struct {
 		Name string `path:"name" maxLength:"256"`
 		Body api.CollectRequest
 	}
@@ -209,7 +209,7 @@ func collectRoutes(
 		Summary:     "Replace the settings of " + noun,
 		Description: text,
 	},
-		func(ctx context.Context, in *change) (api.CollectorItem, error) {
+		func(ctx context.Context, in *changeInput) (api.CollectorItem, error) {
 			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
 		})
 	api.Handle(router, tag, api.Operation{

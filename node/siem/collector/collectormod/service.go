@@ -172,7 +172,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Shed = s.Shed + from.Shed
 			s.Cut = s.Cut + from.Cut
 			s.Unparsed = s.Unparsed + from.Unread
-			one := api.SenderStatus{
+			senderStatus := api.SenderStatus{
 				Name:   from.Name,
 				Lines:  from.Lines,
 				Shed:   from.Shed,
@@ -188,7 +188,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			}
 			for _, f := range from.Faults {
 				s.Malformed += f.Count
-				one.Malformed = append(one.Malformed, api.Malformed{
+				senderStatus.Malformed = append(senderStatus.Malformed, api.Malformed{
 					Kind:   f.Kind,
 					Count:  f.Count,
 					Sample: f.Sample,
@@ -196,7 +196,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 				})
 			}
 			if len(s.Senders) < maxSendersInStatus {
-				s.Senders = append(s.Senders, one)
+				s.Senders = append(s.Senders, senderStatus)
 			}
 		}
 		out = append(out, s)
