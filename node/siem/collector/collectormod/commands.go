@@ -18,8 +18,9 @@ import (
 type collectionKind struct {
 	commandName, route string
 	firstArgKey        string // the key that the first argument of add sets
-	unit               string
-	list               func(api.Settings) []api.CollectorItem
+	// unit is the heading of the count column: "packets" or "lines".
+	unit string
+	list func(api.Settings) []api.CollectorItem
 }
 
 func collectCommands() []command.Command {
@@ -102,7 +103,8 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 	}
 }
 
-// nodeCommand returns a command that takes only positional arguments and calls a node.
+// nodeCommand returns a command that takes only positional arguments and calls a node. minArgs and maxArgs bound their
+// number; a maxArgs of -1 means no limit.
 func nodeCommand(
 	name, args, summary, help string,
 	minArgs, maxArgs int,
@@ -263,6 +265,7 @@ func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
 func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
 	s, err := Settings(ctx, c)
 	switch {
+	// Without arguments, the command only shows the networks.
 	case err != nil || len(f.Args) == 0:
 	case slices.Equal(f.Args, []string{"default"}):
 		s.HomeNetworks, err = SetHomeNetworks(ctx, c, nil)

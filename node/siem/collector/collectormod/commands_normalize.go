@@ -73,6 +73,7 @@ func normalizePacksCommand() command.Command {
 			return command.PrintAll(f, set.Describe(), []string{"pack", "programs", "markers"},
 				func(about normalize.About) []any {
 					markers := joinFirstFew(about.Markers, "  ")
+					// Such a pack is tried when no other pack matches.
 					if markers == "" && about.Guesses {
 						markers = e.T("(guesses)")
 					}
@@ -169,6 +170,8 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 	localize.Fprintf(w, "line     %s\n", terminal.Clean(string(line)))
 	localize.Fprintf(w, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
 		orDash(h.PID), command.FormatTime(h.Time))
+	// Each try is one mapping pack. Its steps extract slots, the named parts of the line; Fits means that a pack or
+	// step matched.
 	for _, t := range explanation.Tries {
 		verdict := "does not read it"
 		if t.Fits {
@@ -197,6 +200,7 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 	localize.Fprintf(w, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity],
 		command.FormatTime(ev.When()))
 	list := ev.Fields()
+	// A field with several values occupies consecutive entries. End returns the index after them.
 	for i := 0; i < len(list); i = ev.End(i) {
 		value := string(ev.AppendValue(nil, &list[i]))
 		for j := i + 1; j < ev.End(i); j++ {

@@ -169,6 +169,8 @@ func (m *Module) InputsStatus() []api.InputStatus {
 		for _, from := range in.Senders {
 			s.Lines = s.Lines + from.Lines
 			s.Bytes = s.Bytes + from.Bytes
+			// The next three counters are the lines dropped for lack of capacity, those that were too long, and those
+			// that no mapping pack matched.
 			s.Shed = s.Shed + from.Shed
 			s.Cut = s.Cut + from.Cut
 			s.Unparsed = s.Unparsed + from.Unread
