@@ -17,7 +17,7 @@ func (m *Module) openFailover() {
 		Alive:     m.mesh.Alive,
 		Grace:     failover.Grace,
 		Logger:    m.Log.With("part", "logs"),
-		Current: func(ctx context.Context) error {
+		WaitCurrent: func(ctx context.Context) error {
 			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // with one or two voters, every quorum included this node
 				return nil
 			}

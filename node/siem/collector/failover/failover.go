@@ -42,22 +42,22 @@ type Config struct {
 	Docs      *docstore.Store
 	Positions *lwwstore.Store
 	Alive     func(node string) bool
-	// Current blocks until this node's view of the assignments is up to date. After a restart its documents may be
+	// WaitCurrent blocks until this node's view of the assignments is up to date. After a restart its documents may be
 	// stale.
-	Current func(ctx context.Context) error
-	Inputs  func() []logs.Input // all inputs of this node
-	Grace   time.Duration
-	Logger  *slog.Logger
+	WaitCurrent func(ctx context.Context) error
+	Inputs      func() []logs.Input // all inputs of this node
+	Grace       time.Duration
+	Logger      *slog.Logger
 }
 
 // assignment says which node runs an input. Home is the preferred node, and Owner is the node that runs it now.
 type assignment struct {
 	docstore.Head
-	Name   string `json:"name"`
-	Home   string `json:"home"`
-	Owner  string `json:"owner"`            // "" = any node that has the input may take it
-	Wanted bool   `json:"wanted,omitempty"` // the home is back and requests the input
-	Serial uint64 `json:"serial,omitempty"` // serial of the position at the last handover
+	Name            string `json:"name"`
+	Home            string `json:"home"`
+	Owner           string `json:"owner"`            // "" = any node that has the input may take it
+	ReturnRequested bool   `json:"wanted,omitempty"` // the home is back and requests the input
+	Serial          uint64 `json:"serial,omitempty"` // serial of the position at the last handover
 }
 
 // positions holds all read positions of an input.
@@ -100,7 +100,7 @@ func (s *Service) Run(ctx context.Context) {
 				next := *a
 				if a.Home == me {
 					next.Home = ""
-					next.Wanted = false
+					next.ReturnRequested = false
 				}
 				if a.Owner == me {
 					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
@@ -171,7 +171,7 @@ func (in *sharedInput) assignment() (assignment, error) {
 // acquire returns when this node owns the input and has its position, or when ctx ends.
 func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 	s, me := in.s, in.s.cfg.Node
-	for s.cfg.Current(ctx) != nil {
+	for s.cfg.WaitCurrent(ctx) != nil {
 		standby(true)
 		if !task.Sleep(ctx, pollInterval) {
 			return nil
@@ -191,7 +191,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		description := ""
 		switch {
 		case a.Owner == me && in.shouldReturnHome(a):
-			a.Owner, a.Wanted, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial),
+			a.Owner, a.ReturnRequested, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial),
 				"handed back to node "+a.Home
 		case a.Owner == me:
 			if ownedSince.IsZero() {
@@ -203,13 +203,13 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			}
 		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace:
 			a.Owner = me
-			a.Wanted = false
+			a.ReturnRequested = false
 			description = "taken by node " + me
 			if a.Home == "" {
 				a.Home = me
 			}
-		case a.Home == me && !a.Wanted:
-			a.Wanted = true
+		case a.Home == me && !a.ReturnRequested:
+			a.ReturnRequested = true
 			description = "wanted back by node " + me
 		}
 		// If the commit fails, another node was first or there is no quorum, so wait and retry.
@@ -225,7 +225,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 }
 
 func (in *sharedInput) shouldReturnHome(a assignment) bool {
-	return a.Wanted && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
+	return a.ReturnRequested && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
 }
 
 // runAsOwner runs the input until it fails, or is assigned to another node.

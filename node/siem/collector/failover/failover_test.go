@@ -32,12 +32,12 @@ type site struct {
 func newSite(t *testing.T) *site {
 	s := &site{t: t, stops: map[string]func(){}}
 	s.cfg = Config{
-		Site:      "440000",
-		Docs:      docstoretest.New(t),
-		Positions: lwwstoretest.New(t, "440000"),
-		Grace:     Grace,
-		Logger:    slog.New(slog.DiscardHandler),
-		Current:   func(context.Context) error { return nil },
+		Site:        "440000",
+		Docs:        docstoretest.New(t),
+		Positions:   lwwstoretest.New(t, "440000"),
+		Grace:       Grace,
+		Logger:      slog.New(slog.DiscardHandler),
+		WaitCurrent: func(context.Context) error { return nil },
 		Alive: func(node string) bool {
 			s.mu.Lock()
 			defer s.mu.Unlock()
