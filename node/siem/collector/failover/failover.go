@@ -62,7 +62,8 @@ type assignment struct {
 
 // positions holds all read positions of an input.
 type positions struct {
-	Node   string            `json:"node"` // the node that wrote them
+	Node string `json:"node"` // the node that wrote them
+	// Serial increases with every write, so that a new owner can recognize the latest positions.
 	Serial uint64            `json:"serial"`
 	Values map[string][]byte `json:"values"`
 }
