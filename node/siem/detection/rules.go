@@ -37,7 +37,7 @@ type Rules struct {
 	SigmaGroupsMax int // per correlation; 0 = the default. Set it before rules are installed
 	WebAttacksMax  int // attacks per worker that wait for their response; likewise
 
-	indicators atomic.Pointer[intel.Set] // the indicators in force, for Mark
+	indicators atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
 	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
 
 	Mu    sync.Mutex
@@ -45,9 +45,9 @@ type Rules struct {
 	intel *intel.Set
 	sigma *sigma.Detector // reused when other sets are swapped, because it counts over time
 
-	sigmaRuleCount int
-	sigmaEvicted   uint64 // groups that earlier detectors evicted
-	webUnawaited   uint64 // attacks that earlier detectors reported without waiting for the response
+	sigmaRuleCount   int
+	sigmaEvicted     uint64 // groups that earlier detectors evicted
+	webReportedEarly uint64 // attacks that earlier detectors reported without waiting for the response
 
 	others map[string]engine.Detector // detectors that other components manage, by name
 
@@ -112,13 +112,13 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 
 // WebAttacks returns the highest number of attacks that any worker has waiting for a response, and the number reported
 // without one since the start.
-func (r *Rules) WebAttacks() (waiting int64, unawaited uint64) {
+func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
-		waiting, unawaited = int64(d.Waiting()), d.Stats().Hurried
+		waiting, reportedEarly = int64(d.Waiting()), d.Stats().Hurried
 	}
-	return waiting, r.webUnawaited + unawaited
+	return waiting, r.webReportedEarly + reportedEarly
 }
 
 func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
@@ -173,7 +173,7 @@ func (r *Rules) Use(name string, d engine.Detector) {
 		return
 	}
 	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
-		r.webUnawaited += old.Stats().Hurried
+		r.webReportedEarly += old.Stats().Hurried
 	}
 	r.others[name] = d
 	if d == nil {
@@ -368,8 +368,8 @@ func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
 	return sources, files
 }
 
-// Mark annotates a collected event with the first indicator that matches one of its addresses or domains.
-func (r *Rules) Mark(e *event.Event) {
+// MarkIndicator annotates a collected event with the first indicator that matches one of its addresses or domains.
+func (r *Rules) MarkIndicator(e *event.Event) {
 	set := r.indicators.Load()
 	if set == nil || e.Find(event.ThreatIndicatorName) != nil {
 		return

@@ -61,7 +61,7 @@ func (m *Module) openLogs() error {
 		m.enrich.Zones.Tag(e)
 		m.enrich.Places.Tag(e)
 		m.enrich.Tag(e)
-		m.detection.Rules.Mark(e)
+		m.detection.Rules.MarkIndicator(e)
 	}
 	m.mesh.Link.Handle(link.KindAgent, func(ctx context.Context, s *link.Stream) {
 		if err := m.agents.serve(ctx, s); err != nil && ctx.Err() == nil {
