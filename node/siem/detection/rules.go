@@ -116,6 +116,7 @@ func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+		// Hurried counts the attacks that were reported without waiting for the response.
 		waiting, reportedEarly = int64(d.Waiting()), d.Stats().Hurried
 	}
 	return waiting, r.webReportedEarly + reportedEarly
