@@ -22,7 +22,7 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
 		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
-			(m.lists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
+			(m.blocklists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
 			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
 				verdict.Reason)
 		}

@@ -40,10 +40,10 @@ type Module struct {
 	Watch   *behavior.Service
 	Builtin *builtin.Service
 
-	enforcer  *enforce.Enforcer
-	lists     *policy.Blocklists
-	dryRunner *dryrun.Runner // tests drafts of rules
-	closeOnce sync.Once
+	enforcer   *enforce.Enforcer
+	blocklists *policy.Blocklists
+	dryRunner  *dryrun.Runner // tests drafts of rules
+	closeOnce  sync.Once
 }
 
 // New returns the module, not yet open.
@@ -70,7 +70,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openEngine(); err != nil {
 		return err
 	}
-	m.lists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.enforcer, Protected: m.tree.Protected, Logger: m.Log}
+	m.blocklists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.enforcer, Protected: m.tree.Protected, Logger: m.Log}
 	for kind, builder := range map[string]policy.Builder{
 		policy.KindBuiltin:    m.Builtin,
 		policy.KindOverrides:  overridesBuilder{m},
@@ -79,7 +79,7 @@ func (m *Module) open(h *module.Host) error {
 		policy.KindScenario:   behavior.Scenarios{Service: m.Watch},
 		policy.KindModel:      behavior.Models{Service: m.Watch},
 		policy.KindIndicators: m.Rules.Indicators(),
-		policy.KindBlocklist:  m.lists,
+		policy.KindBlocklist:  m.blocklists,
 		policy.KindSuppress:   m.Suppressions,
 	} {
 		m.policy.Handle(kind, builder)
