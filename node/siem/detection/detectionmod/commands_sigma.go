@@ -30,6 +30,7 @@ func repeatListFlags(args []string) []string {
 			listFlag = a
 		case strings.HasPrefix(a, "-"):
 			listFlag = ""
+		// The first path after a flag already has it. After --rules, only rule files and directories get the flag.
 		case listFlag == "--logs" && args[i-1] != listFlag,
 			listFlag == "--rules" && args[i-1] != listFlag && (sigma.IsRule(a) || command.IsDir(a)):
 			out = append(out, listFlag)
@@ -177,6 +178,7 @@ func scenarioTryCommand() command.Command {
 				return err
 			}
 			for _, s := range all {
+				// Off is the reason why the scenario is disabled.
 				if s.Off != "" {
 					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}

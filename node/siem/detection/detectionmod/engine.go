@@ -35,6 +35,7 @@ func (m *Module) openEngine() error {
 			return err
 		}
 	}
+	// Watch is the service that runs the behaviour scenarios.
 	m.Watch = &behavior.Service{
 		HomeNet:         m.Config.HomeNet,
 		Vars:            m.Config.Vars,
