@@ -31,12 +31,12 @@ var (
 	ErrOff         = errors.New("enforcement is off")
 	ErrCapability  = errors.New("the process lacks a capability")
 	ErrUnsupported = errors.New("the kernel does not support nftables")
-	ErrGuard       = errors.New("the list would block the node's own traffic")
+	ErrUnsafeList  = errors.New("the list would block the node's own traffic")
 )
 
 // Refusal is the error for a list that was not applied. The previous list, if any, stays in force.
 type Refusal struct {
-	Kind   error  // ErrOff, ErrCapability, ErrUnsupported or ErrGuard
+	Kind   error  // ErrOff, ErrCapability, ErrUnsupported or ErrUnsafeList
 	Reason string // human-readable cause and remedy
 }
 

@@ -69,7 +69,7 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 			}
 			return
 		}
-		if !errors.Is(err, ErrGuard) || err.Error() != "entry "+entry+" "+want+"; nothing of the list was applied" {
+		if !errors.Is(err, ErrUnsafeList) || err.Error() != "entry "+entry+" "+want+"; nothing of the list was applied" {
 			t.Errorf("%s: %v", entry, err)
 		}
 	}
@@ -83,11 +83,11 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 	f("::1/128", "is loopback")
 	f("0.0.0.0/32", "is the unspecified address")
 	f("224.0.0.1/32", "is multicast")
-	if err := checkSafe([]netip.Prefix{{}}, true); !errors.Is(err, ErrGuard) {
+	if err := checkSafe([]netip.Prefix{{}}, true); !errors.Is(err, ErrUnsafeList) {
 		t.Errorf("invalid prefix: %v", err)
 	}
 	if err := checkSafe(make([]netip.Prefix, entriesMax+1),
-		false); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "65537 entries") {
+		false); !errors.Is(err, ErrUnsafeList) || !strings.Contains(err.Error(), "65537 entries") {
 		t.Errorf("long list: %v", err)
 	}
 }
@@ -196,7 +196,7 @@ func TestStatusFollowsTheKernel(t *testing.T) {
 	state(StateInForce, "203.0.113.9/32")
 
 	// A refused list leaves the one before in force.
-	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32", "127.0.0.1/32")); !errors.Is(err, ErrGuard) {
+	if err := e.Apply(t.Context(), blocks(t, "198.51.100.1/32", "127.0.0.1/32")); !errors.Is(err, ErrUnsafeList) {
 		t.Errorf("%v", err)
 	}
 	state(StateRefused, "203.0.113.9/32")

@@ -216,7 +216,7 @@ func TestPacketsAreDroppedAndPassAgain(t *testing.T) {
 	if !r.passes(two, here) || e.Status().State != StateIdle {
 		t.Errorf("after removal: %+v", e.Status())
 	}
-	if err := e.Apply(t.Context(), blocks(t, "10.9.0.0/24")); !errors.Is(err, ErrGuard) ||
+	if err := e.Apply(t.Context(), blocks(t, "10.9.0.0/24")); !errors.Is(err, ErrUnsafeList) ||
 		!strings.Contains(err.Error(), "this machine's own address 10.9.0.1") {
 		t.Errorf("own address: %v", err)
 	}

@@ -26,7 +26,7 @@ const (
 func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
 		return &Refusal{
-			ErrGuard,
+			ErrUnsafeList,
 			fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, refusalSuffix),
 		}
 	}
@@ -36,7 +36,7 @@ func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	}
 	for _, p := range prefixes {
 		if reason := unsafeReason(p, ownAddrs); reason != "" {
-			return &Refusal{ErrGuard, "entry " + p.String() + " " + reason + refusalSuffix}
+			return &Refusal{ErrUnsafeList, "entry " + p.String() + " " + reason + refusalSuffix}
 		}
 	}
 	return nil
