@@ -59,8 +59,8 @@ type Config struct {
 	// Now is the clock by which blocks expire, or time.Now if nil. The kernel's timeouts follow it, so it should be the
 	// clock by which policies expire, and must not follow an unconfirmed jump of the system clock.
 	Now func() time.Time
-	// OnGap is called by Run when the blocks have been restored after a gap. It is also called once earlier if the
-	// first attempt to restore them fails.
+	// OnGap is called by Run when the blocks have been restored after a gap, which is a period in which the kernel did
+	// not hold them. It is also called once earlier if the first attempt to restore them fails.
 	OnGap func(Gap)
 	// Reapply is called by Run when the result of the last Apply is out of date: the blocks cannot be restored, they
 	// have been restored after such a failure, or the clock was set.
@@ -81,7 +81,8 @@ type Status struct {
 
 // layout holds the settings that determine the table's chains and the type of its sets.
 type layout struct {
-	mesh     netip.AddrPort
+	mesh netip.AddrPort
+	// timeouts is set if the kernel itself expires timed blocks.
 	timeouts bool
 }
 
@@ -208,6 +209,7 @@ type outageError struct{ error }
 // Unwrap returns the cause and policy.ErrNoneInForce, which signals that no version of the policy is in force.
 func (e outageError) Unwrap() []error { return []error{e.error, policy.ErrNoneInForce} }
 
+// notRestored returns the error for damage to the table whose repair has failed.
 func notRestored(damage, repairErr error) error {
 	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repairErr)}
 }

@@ -126,6 +126,7 @@ func isolationExceptions(
 	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
 ) [][]expr.Any {
 	const loopbackIndex = 1
+	// local is the side opposite to remote, because the two values are 0 and 1.
 	local := destination - remote
 	device := expr.MetaKeyIIF
 	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)

@@ -256,7 +256,8 @@ func (l layout) chains(sets []*nftables.Set) []chain {
 
 func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
 
-// acceptMesh returns the rules, if any, that accept packets which have the node's socket at the given end.
+// acceptMesh returns the rules, if any, that accept packets which have the node's own UDP socket (l.mesh) at the given
+// end.
 func (l layout) acceptMesh(own side) [][]expr.Any {
 	if l.mesh.Port() == 0 {
 		return nil

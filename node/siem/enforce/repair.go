@@ -73,6 +73,7 @@ func (e *Enforcer) repairLocked() (stale bool) {
 	if e.outage == nil && e.written != nil && e.firewallChangedLocked() {
 		e.inspectLocked()
 	}
+	// Retry the newer list that Apply could not write.
 	if e.pending != nil && e.writeLocked(*e.pending) == nil {
 		e.pending, e.refusal, e.since = nil, nil, e.cfg.Now()
 		return true
