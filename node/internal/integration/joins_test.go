@@ -39,7 +39,7 @@ func TestAllPartsReadTheHomeNetworkAlike(t *testing.T) {
 			n.on()
 			n.ready()
 			if guarded, ours := n.node.websites().Service.Network.IsInternal(office),
-				n.node.enrich().Inside(office); guarded != want || ours != want {
+				n.node.enrich().BelongsToSite(office); guarded != want || ours != want {
 				s.t.Errorf("by %s, %s is guarded: %v, and ours: %v; want %v", home, office, guarded, ours, want)
 			}
 			n.off()

@@ -60,7 +60,7 @@ type Addresses struct {
 	seen   *asset.Seen
 	file   string
 
-	homeNet atomic.Pointer[func(netip.Addr) bool] // see Home and SetHome
+	homeNet atomic.Pointer[func(netip.Addr) bool] // see InHomeNet and SetHome
 }
 
 const (
@@ -106,9 +106,9 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	return ad, err
 }
 
-// Inside reports whether an address belongs to the site: it is in the home network, or is that of a registered asset.
-func (ad *Addresses) Inside(a netip.Addr) bool {
-	if ad.Home(a) {
+// BelongsToSite reports whether an address belongs to the site: it is in the home network, or is that of a registered asset.
+func (ad *Addresses) BelongsToSite(a netip.Addr) bool {
+	if ad.InHomeNet(a) {
 		return true
 	}
 	_, registered := ad.Assets.Find(a)
@@ -158,8 +158,8 @@ func (ad *Addresses) SetHome(rule string, vars map[string]string) error {
 	return nil
 }
 
-// Home reports whether an address is in the home network.
-func (ad *Addresses) Home(a netip.Addr) bool { return (*ad.homeNet.Load())(a) }
+// InHomeNet reports whether an address is in the home network.
+func (ad *Addresses) InHomeNet(a netip.Addr) bool { return (*ad.homeNet.Load())(a) }
 
 // TagTraffic adds locations and assets to an event from the sensor, which already has its zones.
 func (ad *Addresses) TagTraffic(e *event.Event) {

@@ -97,8 +97,8 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		NewEncryptor: func() victorialogs.ValueEncryptor { return privacy.NewSeals(sealer, kinds).Sealing() },
 	}))
 	judge := engine.New(&engine.Ruleset{Detectors: append(detectors,
-		engine.Tap(asset.NewListener(addresses.Inside).Event),
-		engine.Tap(traffic.New(addresses.Inside, func() {}).Event),
+		engine.Tap(asset.NewListener(addresses.BelongsToSite).Event),
+		engine.Tap(traffic.New(addresses.BelongsToSite, func() {}).Event),
 	)}).NewEvaluator(func(*alert.Alert) {})
 
 	const events = 4000

@@ -95,7 +95,7 @@ func (m *Module) open(h *module.Host) error {
 		Rescan:       m.rescan,
 		IsLeader:     m.Cluster.IsLeader,
 		Logger:       log,
-		Inside:       m.enrich.Inside,
+		Inside:       m.enrich.BelongsToSite,
 		Zone: func(a netip.Addr) string {
 			// The zone of an address is found as one end of a path from the address to itself.
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()

@@ -56,7 +56,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	network := fetch.Network{IsInternal: m.enrich.Home, Loopback: m.Config.Websites.Loopback}
+	network := fetch.Network{IsInternal: m.enrich.InHomeNet, Loopback: m.Config.Websites.Loopback}
 	permits := scanpermit.New(m.Documents())
 	m.Service, err = website.New(website.Config{
 		Site:         m.Site,

@@ -104,7 +104,7 @@ func (m *Module) openSensor() error {
 		Events:        m.events.Journal,
 		Zones:         m.enrich.Zones,
 		Assets:        m.enrich.Assets,
-		Home:          m.enrich.Inside,
+		Home:          m.enrich.BelongsToSite,
 		Enrich:        m.enrich.TagTraffic,
 		Governor:      m.Governor,
 		Background:    tasks,

@@ -158,7 +158,7 @@ func (ad *Adapter) owner(site identity.Site, address string) (asset string, own 
 	if a, err := netip.ParseAddr(address); err == nil && site == ad.m.Site {
 		listed, _ := ad.m.enrich.Assets.Find(a)
 		asset = cmp.Or(asset, listed.Name)
-		own = own || ad.m.enrich.Inside(a)
+		own = own || ad.m.enrich.BelongsToSite(a)
 	}
 	return asset, own
 }
