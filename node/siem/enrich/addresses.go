@@ -54,6 +54,7 @@ func OpenZones(c *config.Config) (*zone.Table, error) {
 
 // Addresses holds the site's information about IP addresses. Zones are added to events where packets are read.
 type Addresses struct {
+	// Places maps addresses to geographic locations.
 	Places *place.Table
 	Zones  *zone.Table
 	Assets *asset.Live // from assets_file and the directory
@@ -106,7 +107,7 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	return ad, err
 }
 
-// BelongsToSite reports whether an address belongs to the site: it is in the home network, or is that of a registered asset.
+// BelongsToSite reports whether an address is in the home network, or is that of a registered asset.
 func (ad *Addresses) BelongsToSite(a netip.Addr) bool {
 	if ad.InHomeNet(a) {
 		return true
