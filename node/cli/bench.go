@@ -146,7 +146,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return fmt.Errorf("find this program: %w", err)
 	}
 	r, err := benchmark.Run(ctx, benchmark.Config{
-		Rows: *rows, Dir: dir, Command: []string{self, eventsmod.EngineWord}, CommunityID: !*noCommunityID,
+		Rows: *rows, Dir: dir, Command: []string{self, eventsmod.EngineSubcommand}, CommunityID: !*noCommunityID,
 		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	})
 	if err != nil {

@@ -165,7 +165,7 @@ func runNodeInProcess(
 		node.Options{
 			Logger:  logger,
 			Version: running,
-			Engine:  []string{self, eventsmod.EngineWord},
+			Engine:  []string{self, eventsmod.EngineSubcommand},
 			Process: process,
 			Ready: func() {
 				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),

@@ -32,7 +32,7 @@ func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 		<-time.After(batchDelay)
 		expect("a moment later", 3)
 		l.grow(1)
-		if asked := time.Now(); !m.Current(ctx) || time.Since(asked) > 0 {
+		if asked := time.Now(); !m.IsUpToDate(ctx) || time.Since(asked) > 0 {
 			t.Fatal("a search had to wait")
 		}
 		expect("after a search", 6)

@@ -249,7 +249,7 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 
 // IsUpToDate reports whether every alert that the ledger had at the time of the call is searchable in the store. It
 // waits briefly for the mirror to catch up.
-func (m *Mirror) Current(ctx context.Context) bool {
+func (m *Mirror) IsUpToDate(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	want, err := m.ledger.EndPosition()

@@ -134,7 +134,7 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 		go func() { ended <- m.Run(ctx) }()
 		check := func(when string) {
 			t.Helper()
-			if !m.Current(ctx) {
+			if !m.IsUpToDate(ctx) {
 				t.Fatalf("%s: the store is behind", when)
 			}
 			ends, _ := l.EndPosition()

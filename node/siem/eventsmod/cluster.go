@@ -219,7 +219,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		return err
 	}
 	cfg.Dir = *dir
-	cfg.Command = []string{self, EngineWord}
+	cfg.Command = []string{self, EngineSubcommand}
 	cfg.Clock = clockguard.Open(clockguard.Config{
 		Dir:       *dir,
 		DataFiles: []string{"*/data/partitions/*/datadb"},

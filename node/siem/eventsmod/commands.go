@@ -150,14 +150,14 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil || len(chain) == 0 {
 		return fmt.Errorf("read the node's certificate: %w", err)
 	}
-	found, err := wal.Verify(ctx, filepath.Join(dir, format.EventsDir), func(text, signature []byte) error {
+	journalFindings, err := wal.Verify(ctx, filepath.Join(dir, format.EventsDir), func(text, signature []byte) error {
 		return chain[0].PublicKey().Verify(wal.ManifestLabel, text, signature)
 	})
 	if err != nil {
 		return err
 	}
-	progress.Show("%d events of the journal are verified; verifying the store …", found.Events)
-	store, storeLines, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *repair)
+	progress.Show("%d events of the journal are verified; verifying the store …", journalFindings.Events)
+	storeFindings, storeLines, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *repair)
 	if err != nil {
 		return err
 	}
@@ -183,23 +183,23 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 			Store     map[string]maintenance.Findings `json:"store"`
 			Missing   map[string][]counts.Gap         `json:"missing,omitempty"`
 			Unchecked []string                        `json:"unchecked,omitempty"`
-		}{found, store, missing, external.unchecked})
+		}{journalFindings, storeFindings, missing, external.unchecked})
 	} else {
 		lines := []any{
 			"journal",
-			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", found.Events,
-				found.Batches, found.Files, found.Bytes>>20, found.Signed),
+			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", journalFindings.Events,
+				journalFindings.Batches, journalFindings.Files, journalFindings.Bytes>>20, journalFindings.Signed),
 		}
-		for _, d := range found.Damaged {
+		for _, d := range journalFindings.Damaged {
 			lines = append(lines, "damaged", e.Sprintf("%s at byte %d: %d events are lost", d.File, d.Offset, d.Events))
 		}
-		for _, c := range found.Changed {
+		for _, c := range journalFindings.Changed {
 			lines = append(lines, "changed", e.Message(c))
 		}
 		err = command.PrintPairs(e.Stdout, append(lines, storeLines...)...)
 	}
-	problems := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
-	for _, s := range store {
+	problems := len(journalFindings.Damaged) + len(journalFindings.Changed) + len(missing) + len(external.unchecked)
+	for _, s := range storeFindings {
 		problems += len(s.Damaged) + len(s.Changed)
 	}
 	if err == nil && problems > 0 {
@@ -208,9 +208,9 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// EngineWord, as the first argument, makes this program run as the engine of an event store. It is not a user command:
+// EngineSubcommand, as the first argument, makes this program run as the engine of an event store. It is not a user command:
 // only the node starts it.
-const EngineWord = "engine-of-event-store"
+const EngineSubcommand = "engine-of-event-store"
 
 // runEngine runs the engine until standard input is closed. Signals are left to the parent process, which stops its
 // engines in order.

@@ -39,16 +39,16 @@ func eachStorage(data string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
 		s.dir = filepath.Join(data, format.StoreDir, s.class)
-		days, err := victorialogs.OpenDays(s.dir)
+		engine, err := victorialogs.OpenDays(s.dir)
 		if err != nil {
 			return err
 		}
-		if days != nil {
-			s.engine = days
+		if engine != nil {
+			s.engine = engine
 		}
 		err = f(s)
-		if days != nil {
-			err = errors.Join(err, days.Close())
+		if engine != nil {
+			err = errors.Join(err, engine.Close())
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.class, err)
@@ -191,18 +191,18 @@ func copyStore(
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
 	err = eachStorage(dir, func(s classStorage) error {
 		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
-		done, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
+		copied, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
 		progress.Done()
-		all[s.class] = done
-		t.Row(command.Word(s.class), done.Days, done.Parts, done.Had, done.Bytes>>20, strings.Join(done.Skipped, " "))
-		for _, what := range done.Damaged {
+		all[s.class] = copied
+		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.Had, copied.Bytes>>20, strings.Join(copied.Skipped, " "))
+		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
-		for _, day := range done.Kept {
+		for _, day := range copied.Kept {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)
 		}
-		if len(done.Skipped) > 0 && s.engine != nil {
+		if len(copied.Skipped) > 0 && s.engine != nil {
 			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n",
 				command.Word(s.class))
 		}
@@ -259,31 +259,31 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return fmt.Errorf("find this program: %w", err)
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
-	local := victorialogs.Config{
+	localConfig := victorialogs.Config{
 		Node:    cfg.Site + "/" + cfg.Node,
 		Dir:     filepath.Join(dir, format.StoreDir),
-		Command: []string{self, EngineWord},
+		Command: []string{self, EngineSubcommand},
 		Retention: victorialogs.RetentionPeriods{
 			days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays),
 		},
 		Logger: slog.New(slog.DiscardHandler),
 	}
-	cluster := local
+	clusterConfig := localConfig
 	if cfg.Store.URL != "" {
-		cluster.Dir = ""
-		cluster.Command = nil
-		cluster.URL = cfg.Store.URL
+		clusterConfig.Dir = ""
+		clusterConfig.Command = nil
+		clusterConfig.URL = cfg.Store.URL
 	} else { // run alongside the node, with separate engines and outboxes
-		cluster.Dir = filepath.Join(local.Dir, "move")
-		cluster.Purpose = " move"
-		cluster.KeyFile = cfg.Store.KeyFile
-		cluster.Nodes = func() []string { return cfg.Store.Nodes }
+		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
+		clusterConfig.Purpose = " move"
+		clusterConfig.KeyFile = cfg.Store.KeyFile
+		clusterConfig.Nodes = func() []string { return cfg.Store.Nodes }
 	}
-	from, err := victorialogs.New(local)
+	from, err := victorialogs.New(localConfig)
 	if err != nil {
 		return err
 	}
-	to, err := victorialogs.New(cluster)
+	to, err := victorialogs.New(clusterConfig)
 	if err != nil {
 		return err
 	}
@@ -299,14 +299,14 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
-		if err := victorialogs.MarkMirrorSuspect(local.Dir); err != nil {
+		if err := victorialogs.MarkMirrorSuspect(localConfig.Dir); err != nil {
 			return err
 		}
-		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(local.Dir)
+		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(localConfig.Dir)
 	}
 	m := maintenance.Move{
-		Dir:  local.Dir,
-		Node: local.Node,
+		Dir:  localConfig.Dir,
+		Node: localConfig.Node,
 		From: from,
 		To:   to,
 		OnDayDone: func(class string, day time.Time, rows uint64) {
@@ -314,7 +314,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		},
 	}
 	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) {
-		return maintenance.Days(filepath.Join(local.Dir, class))
+		return maintenance.Days(filepath.Join(localConfig.Dir, class))
 	})
 	if err == nil {
 		err = to.Drain(ctx)
@@ -323,11 +323,11 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	if cfg.Store.URL == "" { // the directory also holds the outboxes for the storage nodes, which must stay
-		local.Dir = filepath.Join(local.Dir, "{events,logs,alerts,move}")
+		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": local.Dir})
+		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": localConfig.Dir})
 	}
-	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, local.Dir)
+	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, localConfig.Dir)
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == EngineWord {
+	if len(os.Args) > 1 && os.Args[1] == EngineSubcommand {
 		if child.Serve(os.Args[2:], os.Stdin, os.Stdout) != nil {
 			os.Exit(1)
 		}
@@ -45,7 +45,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	m.Store, err = victorialogs.New(victorialogs.Config{
 		Node:    node,
 		Dir:     filepath.Join(data, format.StoreDir),
-		Command: []string{self, EngineWord},
+		Command: []string{self, EngineSubcommand},
 		MinFree: 1 << 20,
 		Logger:  log,
 	})

@@ -105,6 +105,6 @@ func commands() []command.Command {
 		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(),
 			storeMoveCommand()),
 		clusterCommands(),
-		[]command.Command{{Name: EngineWord, Hidden: true, Run: runEngine}},
+		[]command.Command{{Name: EngineSubcommand, Hidden: true, Run: runEngine}},
 	)
 }

@@ -41,13 +41,13 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 	return nil
 }
 
-// Current reports whether every copy of the store has all alerts. If not, a search reads the ledger.
-func (a *AlertIndex) Current(ctx context.Context) bool {
+// IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger.
+func (a *AlertIndex) IsUpToDate(ctx context.Context) bool {
 	for i, mirror := range a.mirrors {
 		if a.nodes != nil && a.nodes.Router(event.ClassAlert).Lacking(i) != nil {
 			return false
 		}
-		if !mirror.Current(ctx) {
+		if !mirror.IsUpToDate(ctx) {
 			return false
 		}
 	}

@@ -176,7 +176,7 @@ func (m *Module) registerEventMetrics() {
 			}
 		},
 	})
-	account := func(kind telemetry.Kind, name, help string, read func(api.EventAccount) uint64) {
+	addClassMetric := func(kind telemetry.Kind, name, help string, read func(api.EventAccount) uint64) {
 		m.AddFamily(telemetry.Family{
 			Name: name, Help: help, Kind: kind, Labels: []string{"class"},
 			Read: func(emit func(float64, ...string)) {
@@ -186,18 +186,18 @@ func (m *Module) registerEventMetrics() {
 			},
 		})
 	}
-	account(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.",
+	addClassMetric(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.",
 		func(a api.EventAccount) uint64 { return a.Taken })
-	account(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.",
+	addClassMetric(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.",
 		func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
-	account(telemetry.Gauge,
+	addClassMetric(telemetry.Gauge,
 		"fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.",
 		func(a api.EventAccount) uint64 { return a.Lost })
-	account(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.",
+	addClassMetric(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.",
 		func(a api.EventAccount) uint64 { return a.Waiting })
-	account(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.",
+	addClassMetric(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.",
 		func(a api.EventAccount) uint64 { return a.Refused })
-	account(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.",
+	addClassMetric(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.",
 		func(a api.EventAccount) uint64 { return a.Missed })
 }
 

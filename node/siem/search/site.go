@@ -41,7 +41,7 @@ type Site struct {
 
 // Mirror reports whether the event store has all alerts of the ledger.
 type Mirror interface {
-	Current(ctx context.Context) bool
+	IsUpToDate(ctx context.Context) bool
 }
 
 // Search implements query.Searcher.
@@ -54,7 +54,7 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 		// A query for a count or an aggregation alone is faster in the event store than as a scan of the ledger,
 		// provided that the store has all alerts.
 		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
-			s.Mirror.Current(ctx) {
+			s.Mirror.IsUpToDate(ctx) {
 			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
 		} else {
