@@ -35,6 +35,7 @@ type StorageNode struct {
 	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
 	Free    uint64 `json:"free_bytes"`
 
+	// Copy is the replica set that the node belongs to. Each set holds a complete copy of the events.
 	Copy int `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
 	// Complete reports whether the replica set that the node belongs to can answer queries in full.
 	Complete bool `json:"complete" doc:"its copy gives complete answers"`
@@ -47,6 +48,7 @@ func (m *Module) storageNodes() []StorageNode {
 	}
 	for _, n := range m.Store.Nodes() {
 		node := StorageNode{Address: n.Address, Up: n.Err == nil, Size: n.Size, Free: n.Free, Copy: 1}
+		// Second means that the node is one of the mirror nodes.
 		if n.Second {
 			node.Copy = 2
 		}
@@ -59,6 +61,8 @@ func (m *Module) storageNodes() []StorageNode {
 	return list
 }
 
+// isCopyComplete reports whether, for every event class, a copy's storage nodes are all reachable and the copy is not
+// known to lack events.
 func (m *Module) isCopyComplete(copyIndex int) bool {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		if m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
@@ -198,6 +202,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	dir := f.String("dir", "", "where events are kept")
 	listen := f.String("listen", ":7410", "TCP address")
 	keyFile := f.String("key", "", "file from fengsui store key")
+	// These are the retention periods, indexed by event class.
 	days := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err

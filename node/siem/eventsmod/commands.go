@@ -208,8 +208,8 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// EngineSubcommand, as the first argument, makes this program run as the engine of an event store. It is not a user command:
-// only the node starts it.
+// EngineSubcommand, as the first argument, makes this program run as the engine of an event store. It is not a user
+// command: only the node starts it.
 const EngineSubcommand = "engine-of-event-store"
 
 // runEngine runs the engine until standard input is closed. Signals are left to the parent process, which stops its

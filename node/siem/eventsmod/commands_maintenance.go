@@ -39,6 +39,7 @@ func eachStorage(data string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
 		s.dir = filepath.Join(data, format.StoreDir, s.class)
+		// OpenDays returns nil if the storage's engine is not running.
 		engine, err := victorialogs.OpenDays(s.dir)
 		if err != nil {
 			return err
@@ -198,6 +199,7 @@ func copyStore(
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
+		// Kept lists earlier backups of days that were kept, because they may hold events that the store no longer has.
 		for _, day := range copied.Kept {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)

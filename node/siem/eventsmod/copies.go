@@ -66,6 +66,7 @@ func (m *Module) openCopies() (err error) {
 			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
 		IsRejected: isRefusal,
+		// Stored counts the journal's logs and alerts that have been handed to the store or skipped.
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs := accounts[event.ClassLog]
@@ -76,8 +77,9 @@ func (m *Module) openCopies() (err error) {
 		Retention:       m.Store.Retention(event.ClassLog),
 		CopyTimeout:     m.Config.Store.CopyWait,
 		Disabled:        m.Config.Store.CopyOff,
-		Adopt:           m.Config.Store.Adopt,
-		Logger:          m.Log.With("part", "log copies"),
+		// Adopt lists the removed nodes whose logs this node takes over.
+		Adopt:  m.Config.Store.Adopt,
+		Logger: m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
 		cfg.Retention = externalStoreCopyTTL

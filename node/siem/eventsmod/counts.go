@@ -78,6 +78,8 @@ func (c embeddedCounter) Count(ctx context.Context, node string, first, next uin
 
 // currentMark returns the point in the journal up to which the events of a class have been delivered to the store.
 func (m *Module) currentMark(class event.Class) counts.Mark {
+	// next is a sequence number in the journal, and stored counts the class's events before it that the store has
+	// acknowledged.
 	next, stored := m.Pump.Settled(class)
 	return counts.Mark{Next: next, Stored: stored, At: m.Clock.Now()}
 }
@@ -202,6 +204,7 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 		droppedAt := c.droppedAt
 		countErr := c.err
 		c.mu.Unlock()
+		// A gap is a day for which the store has fewer events than it acknowledged.
 		gaps, err := r.Gaps(c.dir, m.Clock.Now())
 		missing := sumMissing(gaps)
 		switch err = errors.Join(countErr, err); {

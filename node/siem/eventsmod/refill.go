@@ -93,13 +93,17 @@ func (m *Module) forgetStorageNodeCounts() error {
 // pumpToStorageNodes configures the pump, which moves events from the journal into the store, for one or two copies on
 // storage nodes.
 func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
+	// Shared means that the storage nodes may have received events in another way, so the pump checks its whole backlog
+	// against them.
 	cfg.Shared = true
+	// Before one copy skips events that the other has, mark it as possibly incomplete.
 	cfg.Skipping = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
 	if len(m.nodes.Copies) > 1 {
 		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
 	}
 }
 
+// openRefill opens the service that counts this node's events on the storage nodes, and sends missing ones again.
 func (m *Module) openRefill(node string) (err error) {
 	m.refill, err = refill.New(refill.Config{
 		Node:    node,
@@ -184,6 +188,7 @@ func (m *Module) copyProblems() (problems []string) {
 		var classes []string
 		var cause error
 		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
+			// Lacking returns the reason why a copy may lack events even if all its storage nodes are up.
 			err := m.nodes.Router(class).Lacking(i)
 			if err != nil && m.nodes.Pool(i, class).Unreachable() == nil {
 				classes = append(classes, storeClasses()[class])

@@ -33,6 +33,7 @@ func (m *Module) openEvents() (err error) {
 	if err != nil {
 		return err
 	}
+	// There is no store if it is turned off, or if there is neither an embedded engine nor an external URL.
 	if m.Config.Store.Off || len(m.Engine) == 0 && m.Config.Store.URL == "" {
 		return nil
 	}
@@ -63,6 +64,7 @@ func (m *Module) openEvents() (err error) {
 		mirror.Clock = m.Clock
 		m.Index.mirrors = append(m.Index.mirrors, mirror)
 	}
+	// The pump moves events from the journal into the store.
 	pump := eventstore.Config{
 		Journal:   m.Journal,
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
@@ -118,6 +120,8 @@ func (m *Module) attestStore(ctx context.Context) error {
 	}
 }
 
+// EventsStatus accounts for the events that the journal has taken in: for each class, how many are stored, waiting,
+// refused or lost.
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
 	out := api.EventsStatus{

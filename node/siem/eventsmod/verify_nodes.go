@@ -149,6 +149,7 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 	class := command.Word(check.Class)
 	if check.Error == "" {
 		var stored, acknowledged uint64
+		// Events on storage nodes are counted by the hour, so each entry of Days is an hour.
 		for _, hour := range record.Days {
 			stored += hour.Found
 			acknowledged += hour.Acknowledged
