@@ -36,8 +36,8 @@ type Searcher struct {
 	Next    query.Searcher
 	Packets *evidence.Store // nil if no packets are stored
 	Rules   *Rules
-	// Disclose writes an audit entry. If it fails, no evidence is returned.
-	Disclose func(ctx context.Context, alert, user, why string) error
+	// AuditDisclosure writes an audit entry. If it fails, no evidence is returned.
+	AuditDisclosure func(ctx context.Context, alert, user, why string) error
 }
 
 // Search implements query.Searcher. The rows are chunks of one JSON-encoded api.AlertEvidence.
@@ -65,7 +65,7 @@ func (s *Searcher) Search(
 		r.Alert += " " + r.Packets
 	}
 	if q.GetAsker() != s.Site || !isLocalCaller(ctx) {
-		if err := s.Disclose(ctx, r.Alert, q.GetUser(), q.GetWhy()); err != nil {
+		if err := s.AuditDisclosure(ctx, r.Alert, q.GetUser(), q.GetWhy()); err != nil {
 			return 0, nil, wire.Refuse(wire.CodeUnavailable, "its audit cannot be written now")
 		}
 	}

@@ -104,7 +104,7 @@ func (m *Module) AlertFeed() *feed.Feed {
 func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Hooks.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
-		Disclose: func(ctx context.Context, alert, user, reason string) error {
+		AuditDisclosure: func(ctx context.Context, alert, user, reason string) error {
 			return m.AuditDisclosure(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite},
 				m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
 		},
