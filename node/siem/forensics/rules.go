@@ -42,6 +42,7 @@ const maxCachedRules = 1024
 
 // Rules finds rules in the policies of a site.
 type Rules struct {
+	// Heads lists the site's policies, each with its versions.
 	Heads   func() ([]policy.Head, error)
 	Options func() signature.Options // the options with which the node compiles rules; nil = the defaults
 

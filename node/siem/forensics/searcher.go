@@ -48,6 +48,7 @@ func (s *Searcher) Search(
 		return s.Next.Search(ctx, q, found)
 	}
 	var r request
+	// The query's expression is a JSON request. It must come with a reason, a user and an alert id in hexadecimal.
 	if err := json.Unmarshal([]byte(q.GetExpr()),
 		&r); err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "evidence is asked for by its alert, with a name and a reason")
@@ -135,6 +136,8 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (l
 		if len(list) >= len(numbers) {
 			break
 		}
+		// Asker is the requesting site. query.ErrBehind is tolerated below, because it only means that some events are
+		// not searchable yet.
 		eventQuery := &wire.Query{
 			Asker: q.GetAsker(),
 			Store: storeName,
