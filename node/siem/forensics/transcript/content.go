@@ -31,8 +31,8 @@ var declaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*
 // declaredCharsets lists the character sets that a body declares, in a browser's order of precedence.
 func declaredCharsets(data []byte, contentType string) (list []charset) {
 	var names []string
-	for mark, name := range map[string]string{"\xef\xbb\xbf": "utf-8", "\xff\xfe": "utf-16le", "\xfe\xff": "utf-16be"} {
-		if bytes.HasPrefix(data, []byte(mark)) {
+	for bom, name := range map[string]string{"\xef\xbb\xbf": "utf-8", "\xff\xfe": "utf-16le", "\xfe\xff": "utf-16be"} {
+		if bytes.HasPrefix(data, []byte(bom)) {
 			names = append(names, name)
 		}
 	}
@@ -108,14 +108,14 @@ func (c charset) countNonText(data []byte) (invalid, controls int) {
 func detectCharset(data []byte, contentType string) (best charset, isText bool) {
 	fewestInvalid, controls := 0, 0
 	for i, c := range append(declaredCharsets(data, contentType), charset{name: "utf-8"}, gb18030()) {
-		invalid, n := c.countNonText(data)
+		invalid, controlCount := c.countNonText(data)
 		if c.name == "gb18030" && invalid > 0 { // penalize it, because almost any two bytes are valid GB 18030
 			invalid *= 4
 		}
 		if i == 0 || invalid < fewestInvalid {
 			best = c
 			fewestInvalid = invalid
-			controls = n
+			controls = controlCount
 		}
 		if fewestInvalid == 0 {
 			break

@@ -163,7 +163,7 @@ func (m *message) fields(buffer string) []*field {
 
 // findAlertExchange returns the transaction that matches the hits best. Ties go to the one that the rules saw last
 // before the alert.
-func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, places []location) {
+func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, locations []location) {
 	var bestScore int
 	var latest time.Time
 	for _, e := range ex.list {
@@ -181,21 +181,21 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 		}
 		if best == nil || score > bestScore || score == bestScore && inspectedAt.After(latest) {
 			best = e
-			places = found
+			locations = found
 			bestScore = score
 			latest = inspectedAt
 		}
 	}
-	return best, places
+	return best, locations
 }
 
 // write adds the transactions to t, and reports whether it marked a match.
 func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
-	alertExchange, places := ex.findAlertExchange(side, hits)
+	alertExchange, locations := ex.findAlertExchange(side, hits)
 	if alertExchange == nil {
 		return false
 	}
-	for _, p := range places {
+	for _, p := range locations {
 		p.mark()
 	}
 	remaining := budget(shownMax)
@@ -208,7 +208,7 @@ func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool 
 	if ex.seen > exchangesMax {
 		t.note("exchanges_limit", int64(ex.seen-exchangesMax))
 	}
-	return len(places) > 0
+	return len(locations) > 0
 }
 
 func (m *message) render(remaining *budget) *Message {

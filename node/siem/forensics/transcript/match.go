@@ -86,14 +86,14 @@ func views(data []byte, buffer string) []view {
 		}
 		list = append(list, view{data: dotted})
 	case strings.Contains(buffer, "url_decode"):
-		list = append(list, unescaped(data), unescaped(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
+		list = append(list, percentDecodedView(data), percentDecodedView(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
 	case strings.Contains(buffer, "uri") || strings.Contains(buffer, "_line"):
-		list = append(list, unescaped(data))
+		list = append(list, percentDecodedView(data))
 	}
 	return list
 }
 
-func unescaped(data []byte) (v view) {
+func percentDecodedView(data []byte) (v view) {
 	for i := 0; i < len(data); i++ {
 		c := [1]byte{data[i]}
 		if c[0] == '%' && i+2 < len(data) {

@@ -19,7 +19,7 @@ type session struct {
 	client, server netip.AddrPort
 	kind           packet.Kind
 	app            flow.App
-	community      string
+	communityID    string
 	count          [2]flow.Counters
 	flags          [2]uint8
 	encrypted      bool
@@ -28,13 +28,13 @@ type session struct {
 
 // finder chooses the alert's flow. There can be several, because tunnelled packets belong to two flows.
 type finder struct {
-	alert     Alert
-	best      session
-	bodyBytes uint64
-	open      map[*http.Message]uint64 // bytes counted so far of unfinished bodies
+	alert      Alert
+	best       session
+	bodyBytes  uint64
+	openBodies map[*http.Message]uint64 // bytes counted so far of unfinished bodies
 }
 
-func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Message]uint64{}} }
+func newFinder(a Alert) *finder { return &finder{alert: a, openBodies: map[*http.Message]uint64{}} }
 
 func (*finder) frame(*source.Frame)                                              {}
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
@@ -49,11 +49,11 @@ func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction
 		return
 	}
 	m := t.Side(dir)
-	fi.bodyBytes += m.Body.Total - min(fi.open[m], m.Body.Total)
+	fi.bodyBytes += m.Body.Total - min(fi.openBodies[m], m.Body.Total)
 	if t.Complete(dir) {
-		delete(fi.open, m)
+		delete(fi.openBodies, m)
 	} else if m.Body.Total > 0 {
-		fi.open[m] = m.Body.Total
+		fi.openBodies[m] = m.Body.Total
 	}
 }
 
@@ -152,14 +152,14 @@ func (r *reader) describe(t *Transcript) {
 	s := &r.session
 	if s.matchScore > 0 {
 		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()),
-			endpoint(s.server.Addr(), s.server.Port()), s.community
+			endpoint(s.server.Addr(), s.server.Port()), s.communityID
 	}
 	if s.app.Known() {
 		t.Protocol = s.app.String()
 	}
 	tcp := s.kind == packet.KindTCP
 	flags := s.flags[0] | s.flags[1]
-	for _, n := range [...]struct {
+	for _, check := range [...]struct {
 		holds bool
 		Note
 	}{
@@ -170,8 +170,8 @@ func (r *reader) describe(t *Transcript) {
 		{r.truncatedFrames > 0, Note{"snapped", int64(r.truncatedFrames)}},
 		{r.frames > packetsMax, Note{"packets_limit", int64(r.frames - packetsMax)}},
 	} {
-		if n.holds {
-			t.Notes = append(t.Notes, n.Note)
+		if check.holds {
+			t.Notes = append(t.Notes, check.Note)
 		}
 	}
 }

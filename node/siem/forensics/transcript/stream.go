@@ -115,11 +115,11 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	var before, after []*field
 	index := map[*field]int{}
 	for i := range c.list {
-		if u := c.list[len(c.list)-1-i]; u.dir == side && !u.at.After(alertTime) {
-			before = append(before, &u.field)
+		if ch := c.list[len(c.list)-1-i]; ch.dir == side && !ch.at.After(alertTime) {
+			before = append(before, &ch.field)
 		}
-		if u := c.list[i]; u.dir == side && u.at.After(alertTime) {
-			after = append(after, &u.field)
+		if ch := c.list[i]; ch.dir == side && ch.at.After(alertTime) {
+			after = append(after, &ch.field)
 		}
 		index[&c.list[i].field] = i
 	}
@@ -146,13 +146,13 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	remaining := budget(shownMax)
 	for n := range shown {
 		i := (alertIndex - from + n) % len(shown) // the alert's chunk and those after it use the budget first
-		u := shown[i]
+		ch := shown[i]
 		t.Stream[i] = Chunk{
-			FromClient: u.dir == flow.ToServer,
-			Time:       jsonSafeTime(u.at),
-			Missing:    u.missing,
+			FromClient: ch.dir == flow.ToServer,
+			Time:       jsonSafeTime(ch.at),
+			Missing:    ch.missing,
 			Alert:      n == 0,
-			Content:    u.render("", &remaining),
+			Content:    ch.render("", &remaining),
 		}
 	}
 	if len(shown) < len(c.list) {
