@@ -53,9 +53,9 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 		case name == "gbk":
 			list = append(list, charset{name, simplifiedchinese.GB18030})
 		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement":
-			// ignored: it would hide ASCII from the reader
+			// The declaration is ignored, because decoding by it would hide ASCII text from the reader.
 		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)):
-			// ignored: servers declare ISO-8859-1 by default, regardless of the content
+			// The declaration is ignored, because servers declare ISO-8859-1 by default, regardless of the content.
 		default:
 			list = append(list, charset{name, e})
 		}
@@ -140,6 +140,7 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 		for end := to; at < to && end <= len(data); end++ {
 			n := 0
 			if decoder != nil {
+				// One input byte decodes to at most three bytes of UTF-8.
 				out := make([]byte, 3*(end-at)+8)
 				var written int
 				// the only error is an incomplete character
@@ -234,6 +235,7 @@ func (f *field) renderText(remaining *budget) Content {
 func (f *field) decodeAs(c charset, remaining *budget) Content {
 	data, offset, marks := f.window(textMax, remaining)
 	out := Content{Spans: c.spans(data, marks), Bytes: int64(len(f.data)), Offset: offset, Shown: len(data)}
+	// The character set is not named for empty text or plain ASCII.
 	if len(out.Spans) > 0 &&
 		(c.encoding != nil || slices.ContainsFunc(data, func(b byte) bool { return b >= utf8.RuneSelf })) {
 		out.Charset = c.name

@@ -37,6 +37,7 @@ type message struct {
 	inspectedAt         time.Time // when the rules last saw it, at or before the alert
 }
 
+// exchange is one HTTP transaction that is being collected. sides is indexed by flow.Direction.
 type exchange struct {
 	Exchange
 	tx                *http.Transaction
@@ -114,6 +115,7 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
 	case len(encoding) == 0 || parsed.Body.Wire == 0:
+	// The encoding is unsupported, decompression failed, or a body too large to be empty decompressed to nothing.
 	case !decodable || failed || parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})
 	case !bytes.EqualFold(encoding, []byte("identity")):
@@ -161,8 +163,8 @@ func (m *message) fields(buffer string) []*field {
 	return []*field{&m.line, &m.headers, &m.body}
 }
 
-// findAlertExchange returns the transaction that matches the hits best. Ties go to the one that the rules saw last
-// before the alert.
+// findAlertExchange returns the transaction that matches the hits (the matches of the rule's options) best, and their
+// locations in it. Ties go to the one that the rules saw last before the alert.
 func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, locations []location) {
 	var bestScore int
 	var latest time.Time
@@ -199,6 +201,7 @@ func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool 
 		p.mark()
 	}
 	remaining := budget(shownMax)
+	// The alert's transaction comes first, so that it has the first claim on the bytes that may be shown.
 	for _, e := range append([]*exchange{alertExchange},
 		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })...) {
 		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)

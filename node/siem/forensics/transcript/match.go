@@ -9,7 +9,8 @@ import (
 
 // field is a run of bytes that is shown as a unit, with the matches marked in it.
 type field struct {
-	data  []byte
+	data []byte
+	// Each mark is a half-open range of data.
 	marks [][2]int
 }
 
@@ -70,6 +71,7 @@ type view struct {
 // wireOffset converts a position in the view to a position in the bytes as sent.
 func (v view) wireOffset(at int) int {
 	n, _ := slices.BinarySearch(v.escapes, at)
+	// Each earlier escape was two bytes longer as sent.
 	return at + 2*n
 }
 

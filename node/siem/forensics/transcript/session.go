@@ -90,6 +90,8 @@ type reader struct {
 
 func newReader(a Alert, s session) *reader {
 	r := &reader{finder: *newFinder(a), session: s, packets: []Packet{}}
+	// The alert is on the server's side if its source is the server's endpoint, or has the server's address while the
+	// client has another.
 	if a.Source == s.server || a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr() {
 		r.side = flow.ToClient
 	}
@@ -116,6 +118,7 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	if p.Pseudo {
 		return
 	}
+	// The current frame has a row only if it is within packetsMax.
 	if r.frames == len(r.packets) && p.IPVersion != 0 {
 		row := &r.packets[r.frames-1]
 		row.Source, row.Destination = endpoint(p.Src, p.SrcPort), endpoint(p.Dst, p.DstPort)

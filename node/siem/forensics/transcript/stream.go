@@ -36,6 +36,7 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		return
 	}
 	if c.tcp == nil {
+		// Reassemble the whole stream, and tolerate captures that begin midstream or have only one direction.
 		c.assembler = stream.NewAssembler(stream.Config{
 			Depth:       -1,
 			DirBytesMax: 8 << 20,
@@ -69,6 +70,7 @@ func (c *chunks) drain(dir flow.Direction, now time.Time) {
 	}
 }
 
+// add appends data to the last chunk. It starts a new chunk if the direction changes or bytes are missing before data.
 func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
 	if n := len(c.list); n == 0 || c.list[n-1].dir != dir || c.missing[dir] > 0 {
 		if !c.pendingSince[dir].IsZero() {

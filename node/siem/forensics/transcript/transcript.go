@@ -89,7 +89,8 @@ type Chunk struct {
 	Content    Content   `json:"content"`
 }
 
-// Content is bytes, or a part of them, as text or as hex digits.
+// Content is a sequence of bytes, or a part of it, as text or as hex digits. Bytes is the size of the whole sequence.
+// Offset and Shown are the position and the size of the part that Spans holds.
 type Content struct {
 	Spans   []Span `json:"spans"`
 	Hex     bool   `json:"hex,omitempty"`
