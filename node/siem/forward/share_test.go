@@ -80,7 +80,7 @@ func (g *given) Next(ctx context.Context, b *event.Batch) error {
 	return nil
 }
 
-func (g *given) Settle(kept, refused uint64) error {
+func (g *given) Ack(kept, refused uint64) error {
 	g.kept, g.refused = g.kept+kept, g.refused+refused
 	return nil
 }
@@ -116,11 +116,11 @@ func TestATargetGetsEverythingItWants(t *testing.T) {
 		}
 		from, wire := &given{batches: 5}, &picky{}
 		target := New(Config{
-			Name:    "soc",
-			Sources: []Source{from},
-			Open:    func() Transport { return wire },
-			Filter:  filter,
-			Form:    func(dst []byte, e *event.Event) []byte { return append(dst, e.Kind...) },
+			Name:      "soc",
+			Sources:   []Source{from},
+			Open:      func() Transport { return wire },
+			Filter:    filter,
+			Formatter: func(dst []byte, e *event.Event) []byte { return append(dst, e.Kind...) },
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
@@ -152,7 +152,7 @@ func TestAPanicCostsATargetOneBatch(t *testing.T) {
 			Name:    "soc",
 			Sources: []Source{from},
 			Open:    func() Transport { return wire },
-			Form: func(dst []byte, e *event.Event) []byte {
+			Formatter: func(dst []byte, e *event.Event) []byte {
 				if e.Kind == "kind6" {
 					panic("a strange event")
 				}

@@ -32,7 +32,7 @@ func (s *journalSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	return err
 }
 
-func (s *journalSource) Settle(delivered, refused uint64) error {
+func (s *journalSource) Ack(delivered, refused uint64) error {
 	return s.from.Settle(s.at, delivered, refused)
 }
 
@@ -84,7 +84,7 @@ func (s *ledgerSource) initialPosition() (string, error) {
 	return at, err
 }
 
-func (s *ledgerSource) Settle(uint64, uint64) error {
+func (s *ledgerSource) Ack(uint64, uint64) error {
 	s.at = s.next
 	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
 }

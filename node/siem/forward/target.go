@@ -28,9 +28,9 @@ var ErrRefused = errors.New("permanently rejected")
 type Source interface {
 	// Next puts the next events into b. It waits until there are some.
 	Next(ctx context.Context, b *event.Batch) error
-	// Settle acknowledges the batch that Next last returned, with the numbers of events delivered and refused. After a
+	// Ack acknowledges the batch that Next last returned, with the numbers of events delivered and refused. After a
 	// restart, reading resumes after that batch.
-	Settle(delivered, refused uint64) error
+	Ack(delivered, refused uint64) error
 	// Missed returns the number of events that were deleted before they could be read.
 	Missed() uint64
 }
@@ -44,14 +44,14 @@ type Transport interface {
 
 // Config configures a Target.
 type Config struct {
-	Name    string
-	Node    string // the sending node, as site/node
-	Sources []Source
-	Open    func() Transport // the Transport connects on its first Send
-	Form    Formatter
-	Filter  *logsql.Filter             // nil: forward all events
-	Masking func() *privacy.Transforms // returns the current masking rules; nil: no masking
-	Logger  *slog.Logger
+	Name      string
+	Node      string // the sending node, as site/node
+	Sources   []Source
+	Open      func() Transport // the Transport connects on its first Send
+	Formatter Formatter
+	Filter    *logsql.Filter             // nil: forward all events
+	Masking   func() *privacy.Transforms // returns the current masking rules; nil: no masking
+	Logger    *slog.Logger
 }
 
 // Target forwards events to one external system.
@@ -129,7 +129,7 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 			"target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
 		refused = uint64(b.Len())
 		t.updateStats(func(s *Stats) { s.Refused += refused })
-		return from.Settle(0, refused)
+		return from.Ack(0, refused)
 	}
 	if err != nil {
 		return err
@@ -139,7 +139,7 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 		s.Refused += refused
 		s.Filtered += uint64(b.Len() - len(messages))
 	})
-	return from.Settle(uint64(b.Len())-refused, refused)
+	return from.Ack(uint64(b.Len())-refused, refused)
 }
 
 // encodeBatch filters, masks and formats the events of a batch.
@@ -165,7 +165,7 @@ func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 		if masker != nil {
 			masker.Event(out)
 		}
-		list = append(list, t.cfg.Form(nil, out))
+		list = append(list, t.cfg.Formatter(nil, out))
 	}
 	return list
 }

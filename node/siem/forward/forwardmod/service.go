@@ -36,10 +36,10 @@ func (m *Module) openTargets() error {
 
 func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	cfg := forward.Config{
-		Name:   c.Name,
-		Node:   m.Site.String() + "/" + m.Config.Node,
-		Form:   forward.JSON,
-		Logger: m.Log.With("part", "share"),
+		Name:      c.Name,
+		Node:      m.Site.String() + "/" + m.Config.Node,
+		Formatter: forward.JSON,
+		Logger:    m.Log.With("part", "share"),
 	}
 	var err error
 	if c.Filter != "" {
@@ -55,10 +55,10 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	}
 	cfg.Masking = m.masking.TransformsFor(privacy.Sharing, rules...)
 	if c.Format == "cef" {
-		cfg.Form = forward.CEF(m.Version)
+		cfg.Formatter = forward.CEF(m.Version)
 	}
 	if c.Type == "syslog" {
-		cfg.Form = forward.Syslog(cfg.Form)
+		cfg.Formatter = forward.Syslog(cfg.Formatter)
 	}
 	cfg.Open, err = transportFactory(c)
 	if err != nil {
