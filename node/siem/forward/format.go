@@ -93,6 +93,7 @@ func CEF(version string) Formatter {
 		for _, s := range []string{version, id, name} {
 			dst = appendEscaped(append(dst, '|'), s, '|')
 		}
+		// Map none, low, medium, high and critical to CEF's scale of 0 to 10.
 		severity := [...]int64{0, 3, 5, 8, 10}[min(e.Severity, event.SeverityCritical)]
 		dst = append(strconv.AppendInt(append(dst, '|'), severity, 10), "|rt="...)
 		dst = strconv.AppendInt(dst, e.Time/int64(time.Millisecond), 10)
