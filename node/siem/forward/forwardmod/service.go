@@ -69,9 +69,9 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 		"logs":        event.ClassLog,
 		"events":      event.ClassTraffic,
 	}
-	for _, what := range c.What {
+	for _, sourceName := range c.What {
 		var s forward.Source
-		if class, ok := classes[what]; ok {
+		if class, ok := classes[sourceName]; ok {
 			s, err = forward.FromJournal(m.events.Journal, c.Name, class)
 		} else {
 			s = forward.FromLedger(m.records.Reader,
