@@ -34,6 +34,7 @@ func (m *Module) openTargets() error {
 	return nil
 }
 
+// newTarget creates a forwarding target from its configuration, where forwarding is called sharing.
 func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	cfg := forward.Config{
 		Name:      c.Name,
@@ -69,6 +70,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 		"logs":        event.ClassLog,
 		"events":      event.ClassTraffic,
 	}
+	// What names the data to forward. The classes above are read from the event journal, and the site's own alerts from
+	// the ledger.
 	for _, sourceName := range c.What {
 		var s forward.Source
 		if class, ok := classes[sourceName]; ok {
@@ -137,6 +140,7 @@ func (m *Module) runTargets(ctx context.Context) error {
 	return nil
 }
 
+// ShareStatus returns the counters and the current error of each forwarding target.
 func (m *Module) ShareStatus() []api.ShareStatus {
 	list := []api.ShareStatus{}
 	for i, t := range m.targets {
