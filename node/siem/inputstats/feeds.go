@@ -22,11 +22,11 @@ const (
 
 // Watch keeps the recent history of a node's feeds.
 type Watch struct {
-	Sources func() []api.CaptureStatus
-	Inputs  func() []api.InputStatus
-	Zones   *zone.Table     // may be nil
-	Names   []string        // zone names, in display order
-	Assets  asset.Directory // may be nil
+	Sources   func() []api.CaptureStatus
+	Inputs    func() []api.InputStatus
+	Zones     *zone.Table     // may be nil
+	ZoneNames []string        // zone names, in display order
+	Assets    asset.Directory // may be nil
 
 	mu        sync.Mutex
 	histories map[string]history
@@ -56,7 +56,7 @@ func (w *Watch) sample() {
 	next := make(map[string]history, len(list))
 	for _, f := range list {
 		h := w.histories[f.ID]
-		if n := len(h.totals); n == 0 || sum(f.Total) != sum(h.totals[n-1]) {
+		if n := len(h.totals); n == 0 || totalItems(f.Total) != totalItems(h.totals[n-1]) {
 			h.changedAt = f.Total.At
 		}
 		h.totals = append(h.totals[max(0, len(h.totals)-samplesMax):], f.Total)
@@ -142,7 +142,7 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 // Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
 	list, more := w.currentFeeds()
-	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: sampleInterval, Feeds: []api.Feed{}, UnlistedSenders: more}
+	out := api.Feeds{Zones: append([]string{}, w.ZoneNames...), Step: sampleInterval, Feeds: []api.Feed{}, UnlistedSenders: more}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {
@@ -165,7 +165,7 @@ func (h history) evaluate(f *api.Feed) {
 	}
 	minuteAgo := h.totals[max(0, len(h.totals)-1-int(time.Minute/sampleInterval))]
 	recent := sampleDelta(minuteAgo, f.Total)
-	f.Rate = float64(sum(recent)) / max(1, f.Total.At.Sub(minuteAgo.At).Seconds())
+	f.Rate = float64(totalItems(recent)) / max(1, f.Total.At.Sub(minuteAgo.At).Seconds())
 	if f.Last.IsZero() && f.State == "well" {
 		f.Last = h.changedAt
 	}
@@ -173,7 +173,7 @@ func (h history) evaluate(f *api.Feed) {
 	case f.State != "well":
 	case recent.Lost > 0:
 		f.State = "losing"
-	case f.Input == "" && sum(recent) == 0 && time.Since(f.Last) > silentAfter:
+	case f.Input == "" && totalItems(recent) == 0 && time.Since(f.Last) > silentAfter:
 		f.State = "silent"
 	}
 }
@@ -190,4 +190,4 @@ func sampleDelta(a, b api.FeedSample) api.FeedSample {
 // saturatingSub returns a-b, or zero if b is larger, because a reopened source restarts its counters.
 func saturatingSub(a, b uint64) uint64 { return a - min(a, b) }
 
-func sum(s api.FeedSample) uint64 { return s.Read + s.Unparsed + s.Lost }
+func totalItems(s api.FeedSample) uint64 { return s.Read + s.Unparsed + s.Lost }

@@ -130,7 +130,7 @@ func (m *Module) open(h *module.Host) error {
 		},
 	}
 	for _, z := range zones {
-		m.feeds.Names = append(m.feeds.Names, z.Name)
+		m.feeds.ZoneNames = append(m.feeds.ZoneNames, z.Name)
 	}
 	m.feeds.Zones, err = enrich.OpenZones(c)
 	if err != nil {
