@@ -20,7 +20,8 @@ const (
 	silentAfter    = 5 * time.Minute // for capture sources; for senders, the collector knows the usual interval
 )
 
-// Watch keeps the recent history of a node's feeds.
+// Watch keeps the recent history of a node's feeds. A feed is a capture source, a sender of logs, or a log input that
+// has no senders.
 type Watch struct {
 	Sources   func() []api.CaptureStatus
 	Inputs    func() []api.InputStatus
@@ -93,6 +94,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 		input.Total.At = now
 		listed := len(list)
 		for _, s := range in.Senders {
+			// The entry with this name is not an actual sender.
 			if s.Name != collector.Gone {
 				list = append(list, w.senderFeed(input, s))
 			}
