@@ -21,13 +21,14 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// MaskField returns a field's text as masked by w.
+// MaskField returns a field's text as masked by transforms.
 func MaskField(transforms *privacy.Transforms, field event.Name, text string) string {
 	return transforms.Map(map[string]string{field.String(): text})[field.String()]
 }
 
 // Service holds this site's rules for personal data: encryption in the store, and masking on each output.
 type Service struct {
+	// Seals encrypts personal data.
 	Seals          *privacy.Seals
 	encryptedKinds []privacy.Kind // kinds of personal data that are encrypted
 	site           string
