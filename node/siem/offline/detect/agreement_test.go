@@ -46,7 +46,7 @@ func loadRuleset(tb testing.TB) *signature.Set {
 	if _, err := os.Stat(rulesetFile); err != nil && os.Getenv("CI") == "" {
 		tb.Skipf("%s is not here", rulesetFile)
 	}
-	set, refusals, err := load(&settings{rules: []string{rulesetFile}, external: "any", checksums: true})
+	set, refusals, err := load(&settings{rules: []string{rulesetFile}, externalNet: "any", checksums: true})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -245,7 +245,7 @@ func referenceSeen(tb testing.TB, name string) *seen {
 func oursSeen(tb testing.TB, set *signature.Set, pcap string) *seen {
 	tb.Helper()
 	var out, log bytes.Buffer
-	s := &settings{pcaps: []string{pcap}, external: "any", workers: 1, eve: "-", types: eve.All()}
+	s := &settings{pcaps: []string{pcap}, externalNet: "any", workers: 1, eve: "-", eveTypes: eve.All()}
 	j, err := newJob(s, set, nil, &out, &log)
 	if err != nil {
 		tb.Fatal(err)

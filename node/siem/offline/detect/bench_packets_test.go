@@ -143,7 +143,7 @@ func (r benchRun) measure() (benchResult, error) {
 	if os.Getenv("GOGC") == "" {
 		gcPace().Install() // as the command does
 	}
-	s := &settings{external: "any"}
+	s := &settings{externalNet: "any"}
 	set := &signature.Set{}
 	begun := time.Now()
 	if r.Mode != "norules" {

@@ -79,7 +79,7 @@ var suricataTypes = map[string]string{ // never written
 
 // prepare writes rules and settings to dir.
 func (s *suricata) prepare(dir string) error {
-	sources, _, err := (&settings{rules: []string{rulesetFile}, external: "any"}).ruleFiles().Read(nil)
+	sources, _, err := (&settings{rules: []string{rulesetFile}, externalNet: "any"}).ruleFiles().Read(nil)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 func BenchmarkLoad(b *testing.B) {
 	loadRuleset(b)
 	for b.Loop() {
-		if _, _, err := load(&settings{rules: []string{rulesetFile}, external: "any"}); err != nil {
+		if _, _, err := load(&settings{rules: []string{rulesetFile}, externalNet: "any"}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -129,12 +129,12 @@ func runRepaired(t *testing.T, dir string, repairs pipeline.Repairs) outcome {
 	var want expectation
 	readJSON(t, filepath.Join(dir, "expected.json"), &want)
 	s := &settings{
-		rules:     []string{filepath.Join(dir, "test.rules")},
-		external:  "!$HOME_NET",
-		checksums: want.Options.Checksums == nil || *want.Options.Checksums,
-		midstream: want.Options.Midstream,
-		async:     want.Options.Async,
-		repairs:   repairs,
+		rules:       []string{filepath.Join(dir, "test.rules")},
+		externalNet: "!$HOME_NET",
+		checksums:   want.Options.Checksums == nil || *want.Options.Checksums,
+		midstream:   want.Options.Midstream,
+		async:       want.Options.Async,
+		repairs:     repairs,
 	}
 	if name := want.Options.ThresholdFile; name != "" {
 		s.thresholds = filepath.Join(dir, name)

@@ -22,7 +22,7 @@ func (j *job) loadDetectors() error {
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
-	if j.opts.eve != "" && j.opts.types.Has("fileinfo") || j.opts.extract != "" {
+	if j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo") || j.opts.extract != "" {
 		wanted["md5"] = true
 		wanted["sha256"] = true
 	}

@@ -24,15 +24,15 @@ const (
 
 // files holds the rule files of a run, and the data files that the rules may refer to.
 type files struct {
-	sources  []signature.Source
-	classes  []signature.Source // from classification.config
-	packed   map[string][]byte  // data files in archives, by archive:name
-	archives map[string]string  // the archive that each rule file came from
+	sources         []signature.Source
+	classifications []signature.Source // from classification.config
+	archivedData    map[string][]byte  // data files in archives, by archive:name
+	archives        map[string]string  // the archive that each rule file came from
 }
 
 // readRules loads every path: a rule file, a folder of *.rules, an archive of them, or a classification.config.
 func readRules(paths []string) (*files, error) {
-	f := &files{packed: map[string][]byte{}, archives: map[string]string{}}
+	f := &files{archivedData: map[string][]byte{}, archives: map[string]string{}}
 	for _, p := range paths {
 		info, err := os.Stat(p)
 		switch {
@@ -57,18 +57,18 @@ func (f *files) addFile(name string) error {
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	inner, packed, err := rulefile.Unpack(rulefile.File{Name: name, Content: content})
+	inner, isArchive, err := rulefile.Unpack(rulefile.File{Name: name, Content: content})
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	if !packed {
+	if !isArchive {
 		return f.add(name, inner[0].Content)
 	}
 	before := len(f.sources)
 	for _, file := range inner {
 		full := name + ":" + file.Name
 		if !strings.HasSuffix(full, ".rules") && override.ConfKind(file.Name) != override.Class {
-			f.packed[full] = file.Content
+			f.archivedData[full] = file.Content
 			continue
 		}
 		f.archives[full] = name
@@ -91,7 +91,7 @@ func (f *files) add(name string, content []byte) error {
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
 	}
-	f.classes = append(f.classes, signature.Source{Name: name, Text: lines})
+	f.classifications = append(f.classifications, signature.Source{Name: name, Text: lines})
 	return nil
 }
 
@@ -116,7 +116,7 @@ func (f *files) addFolder(dir string) error {
 func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	if archive, ok := f.archives[ruleFile]; ok {
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
-		if text, ok := f.packed[full]; ok {
+		if text, ok := f.archivedData[full]; ok {
 			return document.PlainText(text), nil
 		}
 		return nil, fmt.Errorf("%s is not in the archive", name)

@@ -32,23 +32,23 @@ type job struct {
 	shared *signature.Shared
 	stderr io.Writer
 
-	alertsTo       *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
-	alertsMu       sync.Mutex
-	eveOut         *eve.Output
-	eveFile        *os.File
-	store          *file.Store
-	evidence       *evidence.Store
-	extraDetectors []engine.Detector // in addition to the signature rules, such as indicators and YARA
-	digests        []file.Digest
-	budget         *budget.Budget // shared by all workers
-	workersMu      sync.Mutex
-	workers        []*worker
-	sources        []source.Source
-	alerts         atomic.Uint64
-	refused        int
-	begun          time.Time
-	elapsed        time.Duration
-	truncated      []string
+	alertsTo          *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
+	alertsMu          sync.Mutex
+	eveOut            *eve.Output
+	eveFile           *os.File
+	fileStore         *file.Store
+	evidence          *evidence.Store
+	extraDetectors    []engine.Detector // in addition to the signature rules, such as indicators and YARA
+	digests           []file.Digest
+	budget            *budget.Budget // shared by all workers
+	workersMu         sync.Mutex
+	workers           []*worker
+	sources           []source.Source
+	alerts            atomic.Uint64
+	refusedRules      int
+	begun             time.Time
+	elapsed           time.Duration
+	truncatedCaptures []string
 
 	errMu sync.Mutex
 	err   error // first error writing results
@@ -94,7 +94,7 @@ func newJob(opts *settings, set *signature.Set, names *signature.Names, stdout, 
 		if err != nil {
 			return nil, fmt.Errorf("extract: %w", err)
 		}
-		j.store = store
+		j.fileStore = store
 	}
 	if opts.evidence != "" {
 		store, err := evidence.NewStore(evidence.StoreConfig{Dir: opts.evidence})
@@ -117,8 +117,8 @@ func (j *job) config() pipeline.Config {
 	cfg := j.opts.pipeline()
 	cfg.Budget = j.budget
 	cfg.Frames = j.eng.Frames
-	if len(j.digests) > 0 || j.store != nil {
-		cfg.Files = &file.Config{Store: j.store, StoreAll: j.store != nil, Digests: j.digests}
+	if len(j.digests) > 0 || j.fileStore != nil {
+		cfg.Files = &file.Config{Store: j.fileStore, StoreAll: j.fileStore != nil, Digests: j.digests}
 	}
 	return cfg
 }
@@ -134,7 +134,7 @@ func (j *job) newWorker() *worker {
 	}
 	if j.eveOut != nil {
 		w.log = eve.NewLogger(eve.Config{
-			Types:     j.opts.types,
+			Types:     j.opts.eveTypes,
 			Interface: j.opts.iface,
 			Payload:   j.opts.payload,
 			Packet:    j.opts.packet,
@@ -142,7 +142,7 @@ func (j *job) newWorker() *worker {
 		inspectors = append(inspectors, w.log)
 	}
 	var sink pipeline.Sink
-	if j.store != nil {
+	if j.fileStore != nil {
 		sink = discardSink{} // files are stored only when their event is emitted, which needs a sink
 	}
 	w.pipe = pipeline.New(j.config(), inspectors, sink)
@@ -219,9 +219,9 @@ func (j *job) run(ctx context.Context) error {
 	defer stop()
 	var background sync.WaitGroup
 	j.begun = time.Now()
-	if j.store != nil {
+	if j.fileStore != nil {
 		background.Go(func() {
-			if err := j.store.Run(ctx); err != nil && !errors.Is(err, context.Canceled) {
+			if err := j.fileStore.Run(ctx); err != nil && !errors.Is(err, context.Canceled) {
 				j.fail(fmt.Errorf("extract: %w", err))
 			}
 		})
@@ -258,7 +258,7 @@ func (j *job) close() error {
 			j.fail(err)
 		}
 	}
-	if j.eveOut != nil && j.opts.types.Has("stats") {
+	if j.eveOut != nil && j.opts.eveTypes.Has("stats") {
 		eve.WriteStats(j.eveOut, j.opts.iface, j.totals())
 	}
 	if err := j.saveState(); err != nil {

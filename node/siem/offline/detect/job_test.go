@@ -212,7 +212,7 @@ func TestStatsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.stats = time.Millisecond
+	s.statsInterval = time.Millisecond
 	j, err := newJob(s, new(signature.Set), nil, &out, &log)
 	if err != nil {
 		t.Fatal(err)

@@ -40,7 +40,7 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 		ReadFile:    f.readDataFile,
 		Names:       names,
 	}
-	opt.Classes = override.Classes(slices.Concat(f.sources, f.classes), nil)
+	opt.Classes = override.Classes(slices.Concat(f.sources, f.classifications), nil)
 	if r.Thresholds != "" {
 		text, err := readText(r.Thresholds)
 		if err != nil {
@@ -66,12 +66,12 @@ func (s *settings) ruleFiles() *RuleFiles {
 	return &RuleFiles{
 		Files:       s.rules,
 		HomeNet:     s.homeNet,
-		ExternalNet: s.external,
+		ExternalNet: s.externalNet,
 		Vars:        s.vars,
 		Thresholds:  s.thresholds,
 		Categories:  s.categories,
 		Reputation:  s.reputation,
-		State:       s.state,
+		State:       s.stateDir,
 	}
 }
 

@@ -22,31 +22,31 @@ type settings struct {
 	workers   int
 	unordered bool
 	json      bool
-	// refused lists every refused rule instead of a summary.
-	refused    bool
-	homeNet    string
-	external   string
-	vars       map[string]string
-	checksums  bool
-	midstream  bool
-	async      bool
-	repairs    pipeline.Repairs
-	builtin    bool
-	thresholds string
-	categories string
-	reputation []string
-	indicators []string
-	yara       []string
-	state      string
-	digests    map[string]bool // file digests that the rules need
-	eve        string
-	types      eve.Types
-	payload    bool
-	packet     bool
-	evidence   string
-	extract    string
-	stats      time.Duration
-	top        int
+	// listRefused lists every refused rule instead of a summary.
+	listRefused   bool
+	homeNet       string
+	externalNet   string
+	vars          map[string]string
+	checksums     bool
+	midstream     bool
+	async         bool
+	repairs       pipeline.Repairs
+	builtin       bool
+	thresholds    string
+	categories    string
+	reputation    []string
+	indicators    []string
+	yara          []string
+	stateDir      string
+	digests       map[string]bool // file digests that the rules need
+	eve           string
+	eveTypes      eve.Types
+	payload       bool
+	packet        bool
+	evidence      string
+	extract       string
+	statsInterval time.Duration
+	top           int
 }
 
 // workersMax exceeds the useful number of workers on any supported machine.
@@ -56,8 +56,8 @@ const workersMax = 256
 type rawFlags struct {
 	rules, pcaps, reputation List
 	indicators, yara         List
-	vars, types              string
-	seconds                  int
+	varsFile, types          string
+	statsSeconds             int
 }
 
 func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
@@ -71,12 +71,12 @@ func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set.IntVar(&s.workers, "workers", 1, "")
 	set.BoolVar(&s.unordered, "unordered", false, "")
 	set.BoolVar(&s.json, "json", false, "")
-	set.BoolVar(&s.refused, "refused", false, "")
+	set.BoolVar(&s.listRefused, "refused", false, "")
 	set.BoolVar(&s.builtin, "builtin", false, "")
 	set.StringVar(&s.homeNet, "home-net", "", "")
-	set.StringVar(&s.external, "external-net", "!$HOME_NET", "")
+	set.StringVar(&s.externalNet, "external-net", "!$HOME_NET", "")
 	set.Var(Pairs(s.vars), "var", "")
-	set.StringVar(&raw.vars, "vars", "", "")
+	set.StringVar(&raw.varsFile, "vars", "", "")
 	set.BoolVar(&s.checksums, "checksum-validation", true, "")
 	set.BoolVar(&s.midstream, "midstream", false, "")
 	set.BoolVar(&s.async, "async-oneside", false, "")
@@ -86,14 +86,14 @@ func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set.Var(&raw.reputation, "reputation", "")
 	set.Var(&raw.indicators, "indicators", "")
 	set.Var(&raw.yara, "yara", "")
-	set.StringVar(&s.state, "state-dir", "", "")
+	set.StringVar(&s.stateDir, "state-dir", "", "")
 	set.StringVar(&s.eve, "eve", "", "")
 	set.StringVar(&raw.types, "eve-types", "all", "")
 	set.BoolVar(&s.payload, "eve-payload", false, "")
 	set.BoolVar(&s.packet, "eve-packet", false, "")
 	set.StringVar(&s.evidence, "evidence", "", "")
 	set.StringVar(&s.extract, "extract", "", "")
-	set.IntVar(&raw.seconds, "stats", 0, "")
+	set.IntVar(&raw.statsSeconds, "stats", 0, "")
 	set.IntVar(&s.top, "top", 10, "")
 	return set
 }
@@ -116,20 +116,20 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	s.indicators = raw.indicators
 	s.yara = raw.yara
 	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both result from capturing on the sending host
-	s.stats = time.Duration(raw.seconds) * time.Second
+	s.statsInterval = time.Duration(raw.statsSeconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))
 	}
 	var err error
-	s.types, err = eve.ParseTypes(raw.types)
+	s.eveTypes, err = eve.ParseTypes(raw.types)
 	if err != nil {
 		return nil, fmt.Errorf("--eve-types: %w", err)
 	}
-	if err := s.check(raw.types != "all", raw.seconds); err != nil {
+	if err := s.check(raw.types != "all", raw.statsSeconds); err != nil {
 		return nil, err
 	}
-	if raw.vars != "" {
-		err = s.readVars(raw.vars)
+	if raw.varsFile != "" {
+		err = s.readVars(raw.varsFile)
 		set.Visit(func(f *flag.Flag) { // the command line overrides the file
 			switch f.Name {
 			case "home-net":
@@ -143,7 +143,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 }
 
 // check rejects missing, contradictory and out-of-range options.
-func (s *settings) check(typesGiven bool, seconds int) error {
+func (s *settings) check(typesGiven bool, statsSeconds int) error {
 	switch {
 	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" &&
 		s.extract == "":
@@ -161,8 +161,8 @@ func (s *settings) check(typesGiven bool, seconds int) error {
 			"--json and --eve - both write to standard output: leave out --json, --eve writes the alerts too")
 	case s.workers < 1 || s.workers > workersMax:
 		return fmt.Errorf("--workers %d: want 1 to %d", s.workers, workersMax)
-	case seconds < 0 || seconds > 86400:
-		return fmt.Errorf("--stats %d: want seconds, 1 to 86400", seconds)
+	case statsSeconds < 0 || statsSeconds > 86400:
+		return fmt.Errorf("--stats %d: want seconds, 1 to 86400", statsSeconds)
 	case s.top < 0:
 		return fmt.Errorf("--top %d: want 0 or more", s.top)
 	}

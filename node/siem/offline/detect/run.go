@@ -67,8 +67,8 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	j.refused = len(refusals)
-	printRefusals(stderr, refusals, s.refused)
+	j.refusedRules = len(refusals)
+	printRefusals(stderr, refusals, s.listRefused)
 	WarnUnknownClasses(stderr, set)
 	err = j.run(ctx)
 	if closeErr := j.close(); err == nil {

@@ -37,7 +37,7 @@ func TestReplayKeepsMemoryFlat(t *testing.T) {
 	pcaps := soakCaptures(t)
 	ctx, stop := context.WithTimeout(t.Context(), length)
 	defer stop()
-	s := &settings{external: "any", workers: 1, eve: "-", types: eve.All()}
+	s := &settings{externalNet: "any", workers: 1, eve: "-", eveTypes: eve.All()}
 	var log bytes.Buffer
 	j, err := newJob(s, set, &signature.Names{}, discard{}, &log)
 	if err != nil {

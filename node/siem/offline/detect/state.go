@@ -37,13 +37,13 @@ func readState(dir, name string) ([]byte, error) {
 
 // saveState saves the data sets whose rules request it. Each is written to a temporary file and then renamed.
 func (j *job) saveState() error {
-	if j.opts.state == "" || j.names == nil {
+	if j.opts.stateDir == "" || j.names == nil {
 		return nil
 	}
-	if err := os.MkdirAll(j.opts.state, 0o750); err != nil {
+	if err := os.MkdirAll(j.opts.stateDir, 0o750); err != nil {
 		return fmt.Errorf("state: %w", err)
 	}
-	root, err := os.OpenRoot(j.opts.state)
+	root, err := os.OpenRoot(j.opts.stateDir)
 	if err != nil {
 		return fmt.Errorf("state: %w", err)
 	}

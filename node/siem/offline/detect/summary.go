@@ -83,7 +83,7 @@ func (j *job) summary() Summary {
 	s.Alerts = t.Alerts
 	s.Loaded = t.RulesLoaded
 	s.Refused = t.RulesRefused
-	s.Truncated = j.truncated
+	s.Truncated = j.truncatedCaptures
 	s.kernelDrops = t.KernelDrops
 	for _, src := range j.sources {
 		s.filtered += src.Counters().Filtered
@@ -94,8 +94,8 @@ func (j *job) summary() Summary {
 		s.eveFile = j.opts.eve
 	}
 	s.rules, s.ruleCount = j.topRules()
-	if j.store != nil {
-		st := j.store.Stats()
+	if j.fileStore != nil {
+		st := j.fileStore.Stats()
 		s.store = &st
 		s.storeDir = j.opts.extract
 	}

@@ -35,7 +35,7 @@ func (j *job) processTraffic(ctx context.Context) error {
 		err = j.runParallel(ctx, src)
 	}
 	if src.Counters().Truncated > 0 {
-		j.truncated = []string{strings.Join(j.opts.pcaps, ", ")}
+		j.truncatedCaptures = []string{strings.Join(j.opts.pcaps, ", ")}
 	}
 	return err
 }
@@ -208,15 +208,15 @@ func (j *job) reload() {
 	j.set.Store(set)
 	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals),
 		time.Since(begun).Round(time.Millisecond))
-	printRefusals(j.stderr, refusals, j.opts.refused)
+	printRefusals(j.stderr, refusals, j.opts.listRefused)
 }
 
 // reportStats prints statistics periodically.
 func (j *job) reportStats(ctx context.Context) {
-	if j.opts.stats <= 0 {
+	if j.opts.statsInterval <= 0 {
 		return
 	}
-	tick := time.NewTicker(j.opts.stats)
+	tick := time.NewTicker(j.opts.statsInterval)
 	defer tick.Stop()
 	var before uint64
 	for {
@@ -226,13 +226,13 @@ func (j *job) reportStats(ctx context.Context) {
 		case <-tick.C:
 		}
 		t := j.totals()
-		rate := float64(t.Pipeline.Packets-before) / j.opts.stats.Seconds()
+		rate := float64(t.Pipeline.Packets-before) / j.opts.statsInterval.Seconds()
 		before = t.Pipeline.Packets
 		localize.Fprintf(j.stderr,
 			"stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
 			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate,
 			t.Pipeline.Flows.Now, t.Alerts, t.Pipeline.Invalid, t.KernelDrops)
-		if j.eveOut != nil && j.opts.types.Has("stats") {
+		if j.eveOut != nil && j.opts.eveTypes.Has("stats") {
 			eve.WriteStats(j.eveOut, j.opts.iface, t)
 		}
 	}
@@ -244,7 +244,7 @@ func (j *job) totals() *eve.Totals {
 		Uptime:       time.Since(j.begun),
 		Alerts:       j.alerts.Load(),
 		RulesLoaded:  j.set.Load().Len(),
-		RulesRefused: j.refused,
+		RulesRefused: j.refusedRules,
 		At:           j.begun,
 	}
 	j.workersMu.Lock()
