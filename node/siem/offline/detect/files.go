@@ -67,6 +67,7 @@ func (f *files) addFile(name string) error {
 	before := len(f.sources)
 	for _, file := range inner {
 		full := name + ":" + file.Name
+		// Anything other than rules or a classification.config is a data file.
 		if !strings.HasSuffix(full, ".rules") && override.ConfKind(file.Name) != override.Class {
 			f.archivedData[full] = file.Content
 			continue

@@ -194,6 +194,7 @@ func (s *Summary) printLosses(out io.Writer) {
 		localize.Fprintf(out, "%d counts and bits of hosts were forgotten early because there were too many\n",
 			s.hostStateEvicted)
 	}
+	// Times counts how often flows had to release memory, and Most is the memory limit.
 	if s.budget.Times > 0 {
 		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
 			s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)

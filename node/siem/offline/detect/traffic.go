@@ -57,11 +57,13 @@ func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	if err != nil {
 		return err
 	}
+	// There may be more workers than threads, so limit how many run at once.
 	spreader.Limit(j.opts.workers)
 	if j.opts.unordered {
 		spreader.Unordered()
 	} else {
 		for i, w := range jobWorkers {
+			// The gate makes a worker wait for its turn, in packet order, before it uses shared host state.
 			w.detector.Gate(spreader.Gate(i))
 		}
 	}
