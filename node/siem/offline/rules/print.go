@@ -21,19 +21,19 @@ func (p *printer) sprintf(format string, args ...any) string {
 
 func (p *printer) message(text string) string { return localize.Message(p.w, text) }
 
-func (p *printer) explanation(ex *signature.Explanation, attempts int) {
+func (p *printer) explanation(ex *signature.Explanation, maxAttempts int) {
 	p.line("%s", p.verdict(ex))
 	m := &ex.Meta
 	p.line("")
 	p.line("rule %d:%d:%d  %s", m.GID, m.SID, m.Rev, m.Msg)
 	p.line("     %s:%d", m.File, m.Line)
 	p.wrap(ex.Rule, 5, 150)
-	for i := range ex.Attempts[:min(len(ex.Attempts), attempts)] {
+	for i := range ex.Attempts[:min(len(ex.Attempts), maxAttempts)] {
 		p.line("")
 		p.attempt(i+1, &ex.Attempts[i])
 	}
 	// Overlooked counts further attempts that the explanation does not list.
-	if more := uint64(max(len(ex.Attempts)-attempts, 0)) + ex.Overlooked; more > 0 {
+	if more := uint64(max(len(ex.Attempts)-maxAttempts, 0)) + ex.Overlooked; more > 0 {
 		p.line("")
 		p.line("%d further attempts got no further than these; --attempts N shows more", more)
 	}
@@ -41,12 +41,12 @@ func (p *printer) explanation(ex *signature.Explanation, attempts int) {
 	if len(ex.Misfits) > 0 {
 		p.line("")
 		p.line("not tried, because the header does not fit:")
-		for i, f := range ex.Misfits {
+		for i, mismatch := range ex.Misfits {
 			if i == 10 {
 				p.line("          … and %d other reasons", len(ex.Misfits)-i)
 				break
 			}
-			p.line("%8d  %s", f.Packets, p.message(f.Reason))
+			p.line("%8d  %s", mismatch.Packets, p.message(mismatch.Reason))
 		}
 	}
 }
