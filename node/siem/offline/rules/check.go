@@ -58,6 +58,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 	detect.WarnUnknownClasses(stderr, set)
 	t := totals{Accepted: set.Len(), Refused: len(refusals), ByKeyword: map[string]int{}}
 	for _, r := range refusals {
+		// A refusal without a keyword concerns the overall syntax of the rule.
 		t.ByKeyword[cmp.Or(r.Keyword, "(form)")]++
 	}
 	if *keywords {

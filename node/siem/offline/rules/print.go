@@ -10,7 +10,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// printer writes an explanation in human-readable form.
+// printer writes, in human-readable form, the explanation of why a rule did or did not match. An attempt is one
+// evaluation of the rule, and a step is one of its options.
 type printer struct{ w io.Writer }
 
 func (p *printer) line(format string, args ...any) { fmt.Fprintln(p.w, p.sprintf(format, args...)) }
@@ -66,6 +67,7 @@ func (p *printer) verdict(ex *signature.Explanation) string {
 			p.noAlertReason(ex))
 	case ex.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
+	// The rule inspects transactions, but was never given one, and its header rejected no packet.
 	case len(ex.Attempts) == 0 && ex.TxRule && ex.Looked == 0 && len(ex.Misfits) == 0:
 		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
 			ex.Packets)
@@ -143,6 +145,7 @@ func (p *printer) attempt(n int, a *signature.Attempt) {
 
 func (p *printer) step(s *signature.ExplainStep) {
 	status := "  ok  "
+	// Held reports whether the step's condition was met.
 	if !s.Held {
 		status = "FAILED"
 	}
