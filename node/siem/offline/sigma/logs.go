@@ -30,8 +30,8 @@ import (
 // or syslog. A file that is given explicitly may have any name.
 func IsLog(path string) bool {
 	name := strings.ToLower(filepath.Base(path))
-	for _, packed := range []string{".gz", ".xz", ".bz2", ".zst"} {
-		name = strings.TrimSuffix(name, packed)
+	for _, compressionExt := range []string{".gz", ".xz", ".bz2", ".zst"} {
+		name = strings.TrimSuffix(name, compressionExt)
 	}
 	if ext := filepath.Ext(name); strings.Trim(ext, ".0123456789") == "" { // a rotated log
 		name = strings.TrimSuffix(name, ext)
@@ -125,7 +125,7 @@ func parseSource(text string) (s logSource, err error) {
 type reader struct {
 	source     logSource
 	lines      *logread.Reader
-	from       *logs.Sender // the file being read
+	sender     *logs.Sender // the file being read
 	encoding   string
 	zeek       func(readFile string, parseLine []byte, e *event.Event) error
 	eve        func(parseLine []byte, e *event.Event) error
@@ -146,7 +146,7 @@ func newReader(s logSource) (*reader, error) {
 	return &reader{
 		source: s,
 		lines:  logread.New(normalize.NewPacks(set), &logread.Memory{}),
-		from:   &logs.Sender{},
+		sender: &logs.Sender{},
 		zeek:   zeek.NewReader(),
 		eve:    suricata.NewReader(),
 	}, nil
@@ -169,7 +169,7 @@ func (r *reader) readFile(path string, do func(*event.Event)) error {
 	}
 	in := bufio.NewReaderSize(text, 1<<16)
 	r.path = path
-	r.from = &logs.Sender{Name: path, Encoding: r.encoding}
+	r.sender = &logs.Sender{Name: path, Encoding: r.encoding}
 	defer func() { r.flush(time.Now(), do) }()
 	read := r.readText
 	if head, _ := in.Peek(8); evtx.Is(head) {
@@ -223,7 +223,7 @@ func (r *reader) parseLine(line []byte, do func(*event.Event)) {
 		}
 		return
 	}
-	if r.lines.Line(r.from, line, time.Now(), e).IsEvent() {
+	if r.lines.Line(r.sender, line, time.Now(), e).IsEvent() {
 		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
 			r.setLogSource(e)
 		}

@@ -109,26 +109,26 @@ func (r *run) report(took time.Duration) error {
 		localize.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
 	}
 	fmt.Fprintln(r.Stderr)
-	for _, site := range slices.Sorted(maps.Keys(r.missing)) {
+	for _, site := range slices.Sorted(maps.Keys(r.incompleteSites)) {
 		localize.Fprintf(r.Stderr, "%s is missing, wholly or in part: %s\n", site,
-			terminal.Clean(localize.Message(r.Stderr, r.missing[site])))
+			terminal.Clean(localize.Message(r.Stderr, r.incompleteSites[site])))
 	}
 	return nil
 }
 
 // techniqueCoverage is the report row for one ATT&CK technique.
 type techniqueCoverage struct {
-	Kind      string `json:"kind"`
-	Technique string `json:"technique"`
-	Rules     int    `json:"rules"`   // rules that detect the technique
-	Fed       int    `json:"fed"`     // those rules whose log source occurs in the logs
-	Matched   int    `json:"matched"` // those rules that matched
-	Events    uint64 `json:"events"`
+	Kind          string `json:"kind"`
+	Technique     string `json:"technique"`
+	Rules         int    `json:"rules"`   // rules that detect the technique
+	WithLogSource int    `json:"fed"`     // those rules whose log source occurs in the logs
+	Matched       int    `json:"matched"` // those rules that matched
+	Events        uint64 `json:"events"`
 }
 
 func (r *run) printCoverage() error {
 	byTechnique := map[string]*techniqueCoverage{}
-	fed := r.evaluator.SourcesSeen()
+	hasLogSource := r.evaluator.SourcesSeen()
 	for i, rule := range r.set.Rules() {
 		for _, t := range rule.Techniques() {
 			c := byTechnique[t]
@@ -137,8 +137,8 @@ func (r *run) printCoverage() error {
 				byTechnique[t] = c
 			}
 			c.Rules++
-			if fed[i] || r.hits[i].events > 0 {
-				c.Fed++
+			if hasLogSource[i] || r.hits[i].events > 0 {
+				c.WithLogSource++
 			}
 			if r.hits[i].events > 0 {
 				c.Matched++
@@ -155,7 +155,7 @@ func (r *run) printCoverage() error {
 			}
 			continue
 		}
-		table.Row(t, c.Rules, c.Fed, c.Matched, c.Events)
+		table.Row(t, c.Rules, c.WithLogSource, c.Matched, c.Events)
 	}
 	return r.printTable(table)
 }
@@ -231,9 +231,9 @@ func (r *run) printEvent(f sigma.Finding) {
 		_ = r.printJSON(v) // the final report detects a failing writer
 		return
 	}
-	what := f.Rule.Title
+	heading := f.Rule.Title
 	if f.Match != nil {
-		what += fmt.Sprintf(" [%s: %g]", strings.Join(f.Group, ", "), f.Match.Count)
+		heading += fmt.Sprintf(" [%s: %g]", strings.Join(f.Group, ", "), f.Match.Count)
 	}
-	localize.Fprintf(r.Stdout, "%s\n    %s\n", terminal.Clean(what), terminal.Clean(string(event)))
+	localize.Fprintf(r.Stdout, "%s\n    %s\n", terminal.Clean(heading), terminal.Clean(string(event)))
 }

@@ -40,20 +40,20 @@ var ErrRefused = errors.New("some rules are refused")
 // run holds the state of one call of Run.
 type run struct {
 	Config
-	set         *sigma.Set
-	refused     []*rule.Error
-	evaluator   *sigma.Evaluator
-	counter     *sigma.Counter
-	buffered    event.Batch // events that count for correlations
-	events      uint64
-	files       int
-	undated     uint64 // events left out of correlations for lack of a timestamp
-	unreadFiles int    // files that could not be read to their end
-	logs        *reader
-	hits        []ruleHits        // by Rule.Number
-	file        string            // the file being read, or the node that stored the event
-	bufferedIDs map[string]bool   // IDs of the stored events already buffered
-	missing     map[string]string // sites that did not answer in full, and why
+	set             *sigma.Set
+	refused         []*rule.Error
+	evaluator       *sigma.Evaluator
+	counter         *sigma.Counter
+	buffered        event.Batch // events that count for correlations
+	events          uint64
+	files           int
+	undated         uint64 // events left out of correlations for lack of a timestamp
+	unreadableFiles int    // files that could not be read to their end
+	logs            *reader
+	hits            []ruleHits        // by Rule.Number
+	file            string            // the file being read, or the node that stored the event
+	bufferedIDs     map[string]bool   // IDs of the stored events already buffered
+	incompleteSites map[string]string // sites that did not answer in full, and why
 }
 
 // ruleHits counts the matches of one rule.
@@ -104,7 +104,7 @@ func Run(ctx context.Context, c Config) error {
 	start := time.Now()
 	if c.Stored != nil {
 		r.bufferedIDs = map[string]bool{}
-		r.missing = map[string]string{}
+		r.incompleteSites = map[string]string{}
 		err = r.evaluateStored(ctx)
 	} else {
 		err = r.evaluateFiles(ctx)
@@ -114,10 +114,10 @@ func Run(ctx context.Context, c Config) error {
 	}
 	r.replay()
 	r.counter.End(r.set, r.recordFinding)
-	if err := r.report(time.Since(start)); err != nil || r.unreadFiles == 0 {
+	if err := r.report(time.Since(start)); err != nil || r.unreadableFiles == 0 {
 		return err
 	}
-	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadFiles, r.files)
+	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.files)
 }
 
 // evaluateFiles evaluates the rules over the log files.
@@ -144,8 +144,8 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	r.unreadFiles = len(errs)
-	if r.unreadFiles == len(paths) && r.events == 0 {
+	r.unreadableFiles = len(errs)
+	if r.unreadableFiles == len(paths) && r.events == 0 {
 		return errors.Join(errs...)
 	}
 	return nil

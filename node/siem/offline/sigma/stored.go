@@ -67,7 +67,7 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 		}
 		for _, s := range answer.Sites {
 			if s.Status != "answered" {
-				r.missing[s.Site] = strings.TrimSpace(s.Status + " " + s.Reason)
+				r.incompleteSites[s.Site] = strings.TrimSpace(s.Status + " " + s.Reason)
 			}
 		}
 		for _, row := range answer.Events {
