@@ -128,6 +128,7 @@ type techniqueCoverage struct {
 
 func (r *run) printCoverage() error {
 	byTechnique := map[string]*techniqueCoverage{}
+	// hasLogSource reports, for each rule, whether its log source occurred in the logs.
 	hasLogSource := r.evaluator.SourcesSeen()
 	for i, rule := range r.set.Rules() {
 		for _, t := range rule.Techniques() {
@@ -205,6 +206,7 @@ func (r *run) printProfile() error {
 		}
 		if n < maxCostRows {
 			trigger := "its text"
+			// Always means that the rule is evaluated on every event, rather than only on those that contain its text.
 			if c.Always {
 				trigger = "every event"
 			}
@@ -225,6 +227,7 @@ func (r *run) printEvent(f sigma.Finding) {
 	if r.JSON {
 		v := map[string]any{"kind": "event", "id": f.Rule.ID, "title": f.Rule.Title, "event": json.RawMessage(event)}
 		if f.Match != nil {
+			// Only the finding of a correlation has a Match.
 			v["group"] = f.Group
 			v["count"] = f.Match.Count
 		}
