@@ -115,16 +115,16 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 // VerifyAudit checks this site's audit trail as a third party would check an export of it: every entry against its
 // hash, the hashes against the chain, and the chain against the site's signatures.
 func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
-	in, out := io.Pipe()
+	pipeReader, pipeWriter := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
 		own := func(l journal.Stream) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
-		err := r.export(ctx, out, own, api.ExportRequest{}, &api.Export{})
+		err := r.export(ctx, pipeWriter, own, api.ExportRequest{}, &api.Export{})
 		written <- err
-		_ = out.CloseWithError(err) // never fails
+		_ = pipeWriter.CloseWithError(err) // never fails
 	}()
-	report, err := proof.Verify(in, nil)
-	_ = in.Close() // never fails; ends the writer if the reader gave up
+	report, err := proof.Verify(pipeReader, nil)
+	_ = pipeReader.Close() // never fails; ends the writer if the reader gave up
 	var fault *proof.Fault
 	var damaged *journal.UnreadableError
 	if writeErr := <-written; errors.As(writeErr, &fault) || errors.As(writeErr, &damaged) {

@@ -92,7 +92,7 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 	}); err != nil || seen != len(want) {
 		t.Errorf("a tail emits %d, %v", seen, err)
 	}
-	if r.Unread() < 30 {
-		t.Errorf("%d are counted", r.Unread())
+	if r.UnreadableCount() < 30 {
+		t.Errorf("%d are counted", r.UnreadableCount())
 	}
 }

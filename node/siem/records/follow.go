@@ -14,7 +14,7 @@ import (
 
 // End returns the position after the newest alert.
 func (r *Reader) End() (string, error) {
-	c, err := r.ends()
+	c, err := r.endCursor()
 	return c.String(), err
 }
 
@@ -62,7 +62,7 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 // AlarmSequence returns a number that grows with every high or critical alert. It returns 0 while the ledger cannot be
 // read.
 func (r *Reader) AlarmSequence() uint64 {
-	c, _ := r.ends()
+	c, _ := r.endCursor()
 	return c[0]
 }
 
@@ -73,7 +73,7 @@ func (r *Reader) OfType(
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
 		// A walk merges two journals. Marking the second as ended reads only this class.
-		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
+		w := &walk{r: r, journals: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 				if rec.Type == recordType {
@@ -85,6 +85,6 @@ func (r *Reader) OfType(
 				}
 				return nil
 			})
-		return w.from[0].at, err
+		return w.journals[0].at, err
 	}
 }

@@ -14,7 +14,7 @@ type Position cursor
 
 // EndPosition returns the position of the current end of the alert journals.
 func (r *Reader) EndPosition() (Position, error) {
-	c, err := r.ends()
+	c, err := r.endCursor()
 	return Position(c), err
 }
 

@@ -17,17 +17,17 @@ func (r *Reader) Own(
 	each func(position uint64, payload []byte) bool,
 ) (uint64, error) {
 	// A walk merges two journals. Marking the second as ended reads only this class.
-	w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
+	w := &walk{r: r, journals: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
 		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
 			// The walk's position is already past the current record.
-			if rec.Type == recordType && !each(w.from[0].at-1, rec.Payload()) {
+			if rec.Type == recordType && !each(w.journals[0].at-1, rec.Payload()) {
 				return errStopWalk
 			}
 			return nil
 		})
-	if err == nil && w.unread > 0 { // continuing would skip the unreadable records permanently
+	if err == nil && w.unreadable > 0 { // continuing would skip the unreadable records permanently
 		err = ErrIncomplete
 	}
-	return w.from[0].at, err
+	return w.journals[0].at, err
 }

@@ -31,14 +31,14 @@ func (r *Reader) Each(
 // and the other bits are its position there.
 func (w *walk) alertNumber(e *journal.Entry) uint64 {
 	i := slices.Index(alertClasses[:], e.Class)
-	return (w.from[i].at-1)<<1 | uint64(i)
+	return (w.journals[i].at-1)<<1 | uint64(i)
 }
 
 // ByNumber returns an alert with its delivery state, or nil if the ledger no longer has it.
 func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.PlacedAlert, err error) {
 	w := r.walk(cursor{number >> 1, number >> 1}, false)
 	// Skip the other journal.
-	w.from[1-number&1].end = true
+	w.journals[1-number&1].end = true
 	_, err = w.each(ctx, func(*journal.Entry) bool { return true },
 		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if w.alertNumber(e) == number {

@@ -34,12 +34,12 @@ type Config struct {
 
 // Reader reads a site's alert records.
 type Reader struct {
-	cfg    Config
-	unread atomic.Uint64
+	cfg        Config
+	unreadable atomic.Uint64
 }
 
-// Unread returns the number of records that were left out of answers because their files are damaged.
-func (r *Reader) Unread() uint64 { return r.unread.Load() }
+// UnreadableCount returns the number of records that were left out of answers because their files are damaged.
+func (r *Reader) UnreadableCount() uint64 { return r.unreadable.Load() }
 
 // Site returns the site whose ledger the Reader reads.
 func (r *Reader) Site() identity.Site { return r.cfg.Site }
@@ -187,7 +187,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 		return nil
 	})
-	page.Unreadable = w.unread
+	page.Unreadable = w.unreadable
 	if err == nil && !end && !f.Newest {
 		page.Next = w.cursor().String()
 	}
@@ -221,7 +221,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		}
 		return nil
 	})
-	page.Unreadable = w.unread
+	page.Unreadable = w.unreadable
 	if err == nil && !end {
 		page.Next = w.cursor().String()
 	}
@@ -240,7 +240,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	var from cursor
 	switch req.After {
 	case "":
-		from, err = r.ends()
+		from, err = r.endCursor()
 	case api.TailStart:
 		from = cursor{1, 1}
 	default:
@@ -259,9 +259,9 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		w := r.walk(from, false)
 		end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
-				l := apiAlert(a, e, seq, rec)
-				l.Position = w.cursor().String()
-				out = append(out, l)
+				row := apiAlert(a, e, seq, rec)
+				row.Position = w.cursor().String()
+				out = append(out, row)
 			}
 			if len(out) == tailBatchSize {
 				return errStopWalk
@@ -357,8 +357,8 @@ func (r *Reader) search(
 	switch {
 	case err != nil && ctx.Err() != nil:
 		err = ErrIncomplete
-	case err == nil && w.unread > 0:
-		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, w.unread)
+	case err == nil && w.unreadable > 0:
+		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, w.unreadable)
 	}
 	return matched, err
 }

@@ -38,7 +38,7 @@ func (s *Sweep) Unread() uint64 { return s.unread }
 // currently no more.
 func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (done bool, err error) {
 	if s.forward == (cursor{}) {
-		end, err := s.r.ends()
+		end, err := s.r.endCursor()
 		if err != nil {
 			return false, err
 		}
@@ -61,7 +61,7 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		}
 		return nil
 	})
-	s.unread += w.unread
+	s.unread += w.unreadable
 	s.forward = w.cursor()
 	if !done || s.past == nil {
 		return done, err
@@ -87,8 +87,8 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		}
 		return nil
 	})
-	s.unread += s.past.unread
-	s.past.unread = 0
+	s.unread += s.past.unreadable
+	s.past.unreadable = 0
 	if done || tooOld {
 		s.past = nil
 	}

@@ -84,8 +84,8 @@ func (r *Reader) readArchived(
 	return list, next, next <= 1, nil
 }
 
-// ends returns the cursor after the newest records.
-func (r *Reader) ends() (c cursor, err error) {
+// endCursor returns the cursor after the newest records.
+func (r *Reader) endCursor() (c cursor, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, class := range alertClasses {
 			state, err := journal.ClassOf(b, class)
@@ -114,13 +114,13 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := journal.Streams(b, 0)
 		for _, s := range states {
-			l := streamInfo{LaneState: s}
+			stream := streamInfo{LaneState: s}
 			for _, kind := range []byte{journal.StatementHead, journal.StatementReceipt} {
 				signed, err := journal.Statements(b, kind, s.Lane)
 				if err != nil {
 					return err
 				}
-				l.signed = append(l.signed, signed...)
+				stream.signed = append(stream.signed, signed...)
 			}
 			epochs, err := journal.Epochs(b, s.Origin)
 			if err != nil {
@@ -128,10 +128,10 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 			}
 			for _, epoch := range epochs {
 				if epoch.Epoch == s.Epoch {
-					l.epochs = append(l.epochs, epoch)
+					stream.epochs = append(stream.epochs, epoch)
 				}
 			}
-			list = append(list, l)
+			list = append(list, stream)
 		}
 		return err
 	})
@@ -143,30 +143,30 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 	out := api.Balances{Site: r.cfg.Site.String(), Root: isTopSite, Streams: []api.Balance{}}
 	streams, err := r.streams()
-	for _, l := range streams {
+	for _, stream := range streams {
 		balance := api.Balance{
-			Origin:    l.Origin.String(),
-			Epoch:     l.Epoch,
-			Class:     l.Class.Word(),
-			Produced:  l.Produced(),
-			Delivered: l.Delivered(),
-			Shed:      l.Shed,
-			Pending:   l.Pending(),
-			Branches:  len(l.Ends),
-			Disputed:  l.Disputed,
-			Halted:    l.Halted(),
+			Origin:    stream.Origin.String(),
+			Epoch:     stream.Epoch,
+			Class:     stream.Class.Word(),
+			Produced:  stream.Produced(),
+			Delivered: stream.Delivered(),
+			Shed:      stream.Shed,
+			Pending:   stream.Pending(),
+			Branches:  len(stream.Ends),
+			Disputed:  stream.Disputed,
+			Halted:    stream.Halted(),
 		}
 		if isTopSite { // the top site has no parent to deliver to
-			balance.Delivered = l.Produced() - l.Shed
+			balance.Delivered = stream.Produced() - stream.Shed
 			balance.Pending = 0
 		}
-		for _, s := range l.signed {
+		for _, s := range stream.signed {
 			if s.Kind == journal.StatementHead {
 				balance.Signed = max(balance.Signed, s.Seq)
 			}
 		}
-		if l.Origin == r.cfg.Site {
-			balance.Signed = l.Ends.Last() // this site signs its own head on demand
+		if stream.Origin == r.cfg.Site {
+			balance.Signed = stream.Ends.Last() // this site signs its own head on demand
 		}
 		out.Streams = append(out.Streams, balance)
 		out.Alerts.Add(balance)

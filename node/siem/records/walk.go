@@ -19,25 +19,25 @@ type journalCursor struct {
 
 // walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
 type walk struct {
-	r    *Reader
-	back bool
-	from [len(alertClasses)]journalCursor
+	r        *Reader
+	back     bool
+	journals [len(alertClasses)]journalCursor
 
-	unread uint64 // records skipped because their file is damaged
+	unreadable uint64 // records skipped because their file is damaged
 }
 
 func (r *Reader) walk(c cursor, back bool) *walk {
 	w := &walk{r: r, back: back}
 	for i, class := range alertClasses {
-		w.from[i] = journalCursor{class: class, at: c[i], nextPage: c[i]}
+		w.journals[i] = journalCursor{class: class, at: c[i], nextPage: c[i]}
 	}
 	return w
 }
 
 // cursor returns the position to continue from.
 func (w *walk) cursor() (c cursor) {
-	for i := range w.from {
-		c[i] = w.from[i].at
+	for i := range w.journals {
+		c[i] = w.journals[i].at
 	}
 	return c
 }
@@ -49,8 +49,8 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 			return nil, nil, err
 		}
 		var first *journalCursor
-		for i := range w.from {
-			source := &w.from[i]
+		for i := range w.journals {
+			source := &w.journals[i]
 			for len(source.buffered) == 0 && !source.end {
 				list, next, end, err := w.r.page(ctx, source.class, source.nextPage, w.back)
 				if w.skipUnreadable(source, err) {
@@ -82,18 +82,18 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 // skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
 // counted, so that the caller can report an incomplete result.
 func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
-	var unread *journal.UnreadableError
-	if !errors.As(err, &unread) {
+	var unreadable *journal.UnreadableError
+	if !errors.As(err, &unreadable) {
 		return false
 	}
-	source.nextPage = unread.End
+	source.nextPage = unreadable.End
 	if w.back {
-		source.nextPage = unread.First
+		source.nextPage = unreadable.First
 		source.end = source.nextPage <= 1
 	}
 	source.at = source.nextPage
-	w.unread += unread.End - unread.First
-	w.r.unread.Add(unread.End - unread.First)
+	w.unreadable += unreadable.End - unreadable.First
+	w.r.unreadable.Add(unreadable.End - unreadable.First)
 	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(),
 		"error", err)
 	return true

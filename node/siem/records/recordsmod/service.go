@@ -125,5 +125,5 @@ func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, e
 
 func (m *Module) registerMetrics() {
 	m.Counter("fengsui_records_unread_total", "Records left out of answers because their files are damaged.",
-		m.Reader.Unread)
+		m.Reader.UnreadableCount)
 }
