@@ -86,6 +86,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	}
 	decoded, err := audit.Decode(rec.Parts[0].Data)
 	if err != nil { // one bad entry, from any site, must not hide the rest
+		// What is the entry's description of the action.
 		out.What = "unreadable"
 		out.Topics = []string{audit.TopicNotable}
 		return out
@@ -136,6 +137,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 		return api.AuditProof{Mismatch: err.Error()}, nil
 	}
 	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
+	// Lanes has one report for each stream, and GivenUp counts its discarded records.
 	for _, l := range report.Lanes {
 		p.GivenUp += l.GivenUp
 	}
@@ -154,6 +156,7 @@ func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since
 func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 	balances, balanceErr := r.Balance(isTopSite)
 	receipts, receiptsErr := r.Receipts()
+	// A balance holds the record counts of one stream. Keep that of each site's newest audit stream.
 	latest := map[string]api.Balance{r.cfg.Site.String(): {}}
 	for _, balance := range balances.Streams {
 		if balance.Class == wire.ClassAudit.Word() && balance.Epoch >= latest[balance.Origin].Epoch {

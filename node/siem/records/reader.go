@@ -100,7 +100,9 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// mayMatchBatch reports whether any record of a batch can match.
+// mayMatchBatch reports whether any record of a batch can match. The batch must not have been seen in its stream
+// (e.Lane), and must fit the origin, the ID and the time range. e.From and e.To are its earliest and latest event
+// times.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) &&
 		(m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) &&
@@ -147,7 +149,8 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	return out
 }
 
-// startOf returns the cursor at which a page or a tail begins.
+// startOf returns the cursor at which a page or a tail begins. A cursor holds one position for each of the two alert
+// journals, and positions start at 1.
 func startOf(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil

@@ -84,6 +84,7 @@ func (r *Reader) export(
 		}
 		exported := proof.Stream{Lane: stream.Lane, Signed: stream.signed}
 		for _, epoch := range stream.epochs {
+			// Life is the epoch's ID, and Grant is the parent's signed recognition of the epoch.
 			exported.Lives = append(exported.Lives, epoch.Life)
 			if epoch.Grant != nil {
 				exported.Signed = append(exported.Signed, epoch.Grant)
@@ -122,6 +123,8 @@ func (r *Reader) export(
 	if err != nil {
 		return err
 	}
+	// Ends lists the branches (unbroken ranges) of a stream. Only batches within the branches signed above are
+	// exported.
 	held := map[journal.Stream]journal.Ends{}
 	for _, stream := range all {
 		held[stream.Lane] = stream.Ends

@@ -32,8 +32,8 @@ func (r *Reader) page(
 		if err != nil || page.Away == nil {
 			return page.Entries, page.Next, page.End, err
 		}
-		// The next entries belong to a run (a range of the journal) that has left the ledger. Skip it if it has
-		// expired, and otherwise read it from the archive.
+		// Away is set, so the next entries belong to a run (a range of the journal) that has left the ledger. Skip it
+		// if it has expired, and otherwise read it from the archive.
 		run := page.Away
 		switch {
 		case run.Expired && back:
@@ -99,7 +99,8 @@ func (r *Reader) endCursor() (c cursor, err error) {
 	return c, err
 }
 
-// isDelivered reports whether the parent is known to hold a batch.
+// isDelivered reports whether the parent is known to hold a batch. e.Lane identifies the batch's stream, and Above
+// lists the ranges of it that the parent holds.
 func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
 		stream, err := journal.StreamOf(b, e.Lane)
