@@ -74,7 +74,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		filter.Limit = alertPageMax
 	}
 	var shown int
-	var unread uint64
+	var unreadable uint64
 	for more := true; more; more = *all && filter.After != "" {
 		page, err := c.Alerts(ctx, filter)
 		if err != nil {
@@ -93,14 +93,14 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
 		shown = shown + len(page.Alerts)
-		unread = unread + page.Unreadable
+		unreadable = unreadable + page.Unreadable
 		filter.After = page.Next
 	}
 	for _, w := range alertWarnings(ctx, c, filter.Expr) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
-	if unread > 0 {
-		e.Notef("%d records are missing here: their files are damaged (see: fengsui node status)\n", unread)
+	if unreadable > 0 {
+		e.Notef("%d records are missing here: their files are damaged (see: fengsui node status)\n", unreadable)
 	}
 	if shown == 0 && !*f.JSON {
 		e.Notef("no alerts\n")
