@@ -234,6 +234,8 @@ printed when it was created, or give it with --root.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
+			// Lanes has one report for each stream. The column "life" is the epoch, and "given up" counts discarded
+			// records.
 			if err := command.PrintAll(f, r.Lanes, []string{
 				"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts",
 			}, func(stream *proof.StreamReport) []any {
