@@ -118,8 +118,8 @@ func forEachRecord(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 	})
 }
 
-// About returns the search that a command concerns and the action taken, for the audit trail.
-func About(body []byte) (object, what string) {
+// Describe returns the search that a command concerns and the action taken, for the audit trail.
+func Describe(body []byte) (object, what string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""

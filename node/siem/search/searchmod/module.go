@@ -51,7 +51,7 @@ func (m *Module) Spec() module.Spec {
 				Name:  schema.TableSearches,
 				Kinds: savedsearch.Kinds(),
 				Table: savedsearch.NewTable(),
-				Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {Describe: savedsearch.About}},
+				Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {Describe: savedsearch.Describe}},
 			},
 		},
 		Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready,
