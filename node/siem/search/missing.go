@@ -11,10 +11,10 @@ func (missingError) Is(target error) bool { return target == query.ErrBehind }
 
 // checkMissing returns an error if the answer lacks logs, because they exist only as copies that are not searched.
 func (s *Site) checkMissing() error {
-	if s.Missing == nil {
+	if s.MissingLogsReason == nil {
 		return nil
 	}
-	if reason := s.Missing(); reason != "" {
+	if reason := s.MissingLogsReason(); reason != "" {
 		return missingError(reason)
 	}
 	return nil

@@ -29,14 +29,14 @@ const (
 
 // Site answers queries on one node of a site.
 type Site struct {
-	Records *records.Reader
-	Store   *victorialogs.Store        // nil: this node stores no events
-	Mirror  Mirror                     // nil: the store has no alerts of the ledger
-	Node    string                     // site/node, as the store names this node
-	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
-	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
-	Stuck   func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
-	Missing func() string              // why logs that exist as copies are not searched; nil or "": none are
+	Records           *records.Reader
+	Store             *victorialogs.Store        // nil: this node stores no events
+	Mirror            Mirror                     // nil: the store has no alerts of the ledger
+	Node              string                     // site/node, as the store names this node
+	Seals             *privacy.Seals             // encrypts values in the store; nil: none are encrypted
+	Masking           func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
+	Backlog           func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
+	MissingLogsReason func() string              // why logs that exist as copies are not searched; nil or "": none are
 }
 
 // Mirror reports whether the event store has all alerts of the ledger.
@@ -91,10 +91,10 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 
 // checkBacklog returns an error if the answer lacks events that are still waiting in the journal.
 func (s *Site) checkBacklog(c event.Class) error {
-	if s.Stuck == nil {
+	if s.Backlog == nil {
 		return nil
 	}
-	if n := s.Stuck(c); n > 0 {
+	if n := s.Backlog(c); n > 0 {
 		return fmt.Errorf("%w: up to %d events are waiting to be written and were not searched", query.ErrBehind, n)
 	}
 	return nil

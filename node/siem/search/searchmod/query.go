@@ -33,8 +33,8 @@ func (m *Module) localSearcher() *search.Site {
 	// The pump moves events from the journal into the store. Stuck counts the events that the store has not accepted
 	// yet, and Missing says why some logs cannot be searched.
 	if m.events.Pump != nil {
-		s.Stuck = m.events.Pump.Stuck
-		s.Missing = m.events.MissingLogs
+		s.Backlog = m.events.Pump.Stuck
+		s.MissingLogsReason = m.events.MissingLogs
 	}
 	// Mirror reports whether the event store has all alerts of the ledger.
 	if m.events.Index != nil {
