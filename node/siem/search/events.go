@@ -110,6 +110,7 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 		return n, nil, err
 	}
 	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
+	// Once found has returned false, the remaining rows are only counted.
 	wanted := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
 		// rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
@@ -294,6 +295,7 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	}
 	stats := query.AggregateCounts(aggregation, counts)
 	if len(aggregation.GetOnly()) == 0 {
+		// Rest accounts for the values that are not listed.
 		stats.Rest = max(stats.Rest, rest)
 	}
 	return stats, nil

@@ -52,6 +52,7 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	refuse := func(name string) error {
 		return wire.Refuse(wire.CodeForbidden, "%s does not leave this site: ask there", name)
 	}
+	// Anywhere is set if the query searches all fields, and Names lists the fields that it names.
 	readsWholeLines := parsed.Anywhere
 	for _, name := range parsed.Names {
 		prefix, isWildcard := strings.CutSuffix(name, "*")
@@ -66,6 +67,7 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 		return wire.Refuse(wire.CodeForbidden,
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
 	}
+	// The Figure is the query's aggregation. A top list would reveal the values of its field.
 	topField := q.GetFigure().GetField()
 	if field, known := event.Lookup(topField); known && masking.Changes(field) ||
 		slices.Contains(q.GetHidden(), topField) {

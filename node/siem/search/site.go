@@ -36,7 +36,7 @@ type Site struct {
 	Seals             *privacy.Seals             // encrypts values in the store; nil: none are encrypted
 	Masking           func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
 	Backlog           func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
-	MissingLogsReason func() string              // why logs that exist as copies are not searched; nil or "": none are
+	MissingLogsReason func() string              // why the copies of some logs cannot be searched; nil or "": all can be
 }
 
 // Mirror reports whether the event store has all alerts of the ledger.
@@ -159,6 +159,7 @@ func searchAlerts(
 	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
 ) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
+	// The Figure is the query's aggregation: a histogram if it has a step, and otherwise a top list.
 	aggregation := q.GetFigure()
 	counts := map[string]uint64{}
 	steps := map[int64]uint64{}
@@ -167,6 +168,7 @@ func searchAlerts(
 		Since: timeFromNanos(q.GetSince()),
 		Until: timeFromNanos(q.GetUntil()),
 	}
+	// In this callback, found is one match. It shadows the parameter, which receives the finished rows below.
 	err := search(recordQuery, func(found *records.Found) {
 		row := &wire.Row{Origin: found.Origin().String(), Id: found.ID[:], Type: found.Type, At: found.At}
 		if p.wants(row) {
