@@ -159,7 +159,7 @@ type DeferredQuery struct {
 }
 
 func deferredRoutes(router *api.Router, deferred *Module, tag string) {
-	type which struct {
+	type pathID struct {
 		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
 	}
 	api.Handle(router, tag, api.Operation{
@@ -192,7 +192,7 @@ func deferredRoutes(router *api.Router, deferred *Module, tag string) {
 		Need:    user.RightAlerts,
 		Summary: "A deferred question with its answer so far",
 	},
-		func(ctx context.Context, in *which) (DeferredQuery, error) {
+		func(ctx context.Context, in *pathID) (DeferredQuery, error) {
 			return deferred.GetDeferred(ctx, in.ID)
 		})
 	api.Handle(router, tag, api.Operation{
@@ -202,7 +202,7 @@ func deferredRoutes(router *api.Router, deferred *Module, tag string) {
 		Need:    user.RightAlerts,
 		Summary: "End a deferred question and forget its answer",
 	},
-		func(ctx context.Context, in *which) (struct{}, error) {
+		func(ctx context.Context, in *pathID) (struct{}, error) {
 			return struct{}{}, deferred.Cancel(ctx, in.ID)
 		})
 }
@@ -251,7 +251,7 @@ func SavedRoutes(router *api.Router, saved SavedService, tag string) {
 	}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
 		return saved.Save(ctx, in.Body)
 	})
-	type which struct {
+	type pathID struct {
 		ID string `path:"id"`
 	}
 	api.Handle(router, tag, api.Operation{
@@ -260,7 +260,7 @@ func SavedRoutes(router *api.Router, saved SavedService, tag string) {
 		ID:      "forget-search",
 		Need:    user.RightAlerts,
 		Summary: "Forget a saved search",
-	}, func(ctx context.Context, in *which) (struct{}, error) {
+	}, func(ctx context.Context, in *pathID) (struct{}, error) {
 		return struct{}{}, saved.Forget(ctx, in.ID)
 	})
 }
