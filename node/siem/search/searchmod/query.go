@@ -30,8 +30,8 @@ func (m *Module) localSearcher() *search.Site {
 		Seals:   m.masking.Seals,
 		Masking: m.masking.Answers,
 	}
-	// The pump moves events from the journal into the store. Stuck counts the events that the store has not accepted
-	// yet, and Missing says why some logs cannot be searched.
+	// The pump moves events from the journal into the store. It counts the events that the store has not accepted yet,
+	// and MissingLogs says why some logs cannot be searched.
 	if m.events.Pump != nil {
 		s.Backlog = m.events.Pump.Stuck
 		s.MissingLogsReason = m.events.MissingLogs

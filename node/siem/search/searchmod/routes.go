@@ -143,6 +143,7 @@ const (
 // DeferRequest starts a query that stays open for the sites that are offline.
 type DeferRequest struct {
 	api.QueryRequest
+	// Wait is how long the offline sites may still answer.
 	Wait time.Duration `json:"wait_ns" doc:"how long they are waited for; at most 7 days"`
 }
 
