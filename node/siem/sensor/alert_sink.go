@@ -18,24 +18,24 @@ import (
 // The records of a file that is read at full speed go to the intake in groups, because each single record would cost a
 // commit with its disk flushes.
 const (
-	groupAgeMax     = 200 * time.Millisecond
-	groupRecordsMax = 1024
+	batchAgeMax     = 200 * time.Millisecond
+	batchRecordsMax = 1024
 )
 
 // alertSink receives the alerts of one source or replay, aggregates (folds) repeats, and passes them to the intake.
 type alertSink struct {
-	site   identity.Site
-	node   string
-	intake *ingest.Intake
-	job    *ingest.Job // nil for live traffic
-	ctx    context.Context
-	log    *slog.Logger
-	known  alertcodec.Known
+	site        identity.Site
+	node        string
+	intake      *ingest.Intake
+	job         *ingest.Job // nil for live traffic
+	ctx         context.Context
+	log         *slog.Logger
+	addressInfo alertcodec.Known
 
 	groupOf func(*api.Alert) string // may be nil
 
-	replayed string // name of a capture that is replayed with its own times; otherwise ""
-	grouped  bool   // a file is read at full speed
+	replayName string // name of a capture that is replayed with its own times; otherwise ""
+	batching   bool   // a file is read at full speed
 
 	raised  atomic.Uint64
 	emitted atomic.Uint64
@@ -44,7 +44,7 @@ type alertSink struct {
 
 	mu    sync.Mutex // guards the fields below, which the workers of one source share
 	fold  *alert.Fold
-	group []ingest.Record
+	batch []ingest.Record
 	timer *time.Timer // runs while records are grouped
 }
 
@@ -61,9 +61,9 @@ func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 		ctx:     ctx,
 		log:     s.cfg.Logger,
 		total:   &s.total,
-		groupOf: s.cfg.Group,
+		groupOf: s.cfg.GroupOf,
 	}
-	sink.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
+	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	sink.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
 	sink.fold.Limit(s.cfg.FoldsMax)
 	return sink
@@ -109,7 +109,7 @@ func (s *alertSink) flush() {
 	defer s.mu.Unlock()
 	s.fold.Flush()
 	s.folding.Store(0)
-	s.flushGroup()
+	s.flushBatch()
 	if s.timer != nil {
 		s.timer.Stop()
 		s.timer = nil
@@ -119,10 +119,10 @@ func (s *alertSink) flush() {
 // emit encodes an aggregated alert and passes it on. The caller holds mu.
 func (s *alertSink) emit(a *alert.Alert) {
 	now := time.Now()
-	a = s.known.Label(a)
-	if s.replayed != "" {
+	a = s.addressInfo.Label(a)
+	if s.replayName != "" {
 		marked := *a
-		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayed}}
+		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayName}}
 		maps.Copy(marked.Metadata, a.Metadata)
 		a = &marked
 	}
@@ -131,7 +131,7 @@ func (s *alertSink) emit(a *alert.Alert) {
 		s.log.Error("an alert could not be encoded", "sid", a.SID, "error", err)
 		return
 	}
-	if s.replayed != "" {
+	if s.replayName != "" {
 		r.At = now.UnixNano() // a replayed alert is filed under the time of its detection; see api.Alert.When
 	}
 	s.emitted.Add(1)
@@ -142,36 +142,36 @@ func (s *alertSink) emit(a *alert.Alert) {
 // enqueue passes a record on at once or, if another was just sent, adds it to the group. The caller holds mu.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
-		s.group = append(s.group, r)
-		if len(s.group) >= groupRecordsMax {
-			s.flushGroup()
+		s.batch = append(s.batch, r)
+		if len(s.batch) >= batchRecordsMax {
+			s.flushBatch()
 		}
 		return
 	}
 	s.put(r)
-	if s.grouped {
-		s.timer = time.AfterFunc(groupAgeMax, s.onGroupTimer)
+	if s.batching {
+		s.timer = time.AfterFunc(batchAgeMax, s.onBatchTimer)
 	}
 }
 
-func (s *alertSink) onGroupTimer() {
+func (s *alertSink) onBatchTimer() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.group) == 0 {
+	if len(s.batch) == 0 {
 		s.timer = nil
 		return
 	}
-	s.flushGroup()
-	s.timer.Reset(groupAgeMax)
+	s.flushBatch()
+	s.timer.Reset(batchAgeMax)
 }
 
-// flushGroup passes the grouped records to the intake. The caller holds mu.
-func (s *alertSink) flushGroup() {
-	for _, r := range s.group {
+// flushBatch passes the grouped records to the intake. The caller holds mu.
+func (s *alertSink) flushBatch() {
+	for _, r := range s.batch {
 		s.put(r)
 	}
-	clear(s.group)
-	s.group = s.group[:0]
+	clear(s.batch)
+	s.batch = s.batch[:0]
 }
 
 func (s *alertSink) put(r ingest.Record) {

@@ -15,7 +15,7 @@ func TestAlertsOfAnUnpacedReplayAreGrouped(t *testing.T) {
 		alerts, first int // committed before any time has passed
 	}{
 		{"full speed", 0, 10, 1},
-		{"a full group", 0, groupRecordsMax + 10, groupRecordsMax + 1},
+		{"a full group", 0, batchRecordsMax + 10, batchRecordsMax + 1},
 		{"paced", 1, 10, 10},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -24,12 +24,12 @@ func TestAlertsOfAnUnpacedReplayAreGrouped(t *testing.T) {
 					map[string]func() *tape{"a": func() *tape { return &tape{n: c.alerts, hold: true} }})
 				defer b.stop()
 				startReplay(t, b, api.ReplayRequest{Path: file(t, "a"), Speed: c.speed})
-				<-time.After(groupAgeMax - 1)
+				<-time.After(batchAgeMax - 1)
 				synctest.Wait()
 				if n := b.count(); n != c.first {
 					t.Errorf("%d records at first, want %d", n, c.first)
 				}
-				<-time.After(groupAgeMax)
+				<-time.After(batchAgeMax)
 				synctest.Wait()
 				if n := b.count(); n != c.alerts {
 					t.Errorf("%d records while the file is still open, want %d", n, c.alerts)

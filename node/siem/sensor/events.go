@@ -55,12 +55,12 @@ type observer struct {
 }
 
 // newObserver returns an observer and starts its writer. close stops the writer.
-func newObserver(store Events, evaluator Evaluator, source string, file bool) *observer {
+func newObserver(store Events, evaluator Evaluator, source string, fromFile bool) *observer {
 	o := &observer{
 		store:     store,
 		evaluator: evaluator,
 		source:    source,
-		blocking:  file,
+		blocking:  fromFile,
 		lost:      map[string]uint64{},
 		free:      make(chan *page, pagesPerWorker),
 		full:      make(chan *page, pagesPerWorker),

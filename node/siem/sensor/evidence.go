@@ -45,7 +45,7 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 
 func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	q := evidence.Request{
-		ID: a.ID, Rule: ruleHash(a), FlowID: e.flowID, Time: a.Time, Comment: captureComment(a), Early: !e.sink.grouped,
+		ID: a.ID, Rule: ruleHash(a), FlowID: e.flowID, Time: a.Time, Comment: captureComment(a), Early: !e.sink.batching,
 		Level: evidence.Level(a.Level()), Kind: fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
@@ -81,7 +81,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		Detected:  time.Now(),
 	}
 	fields.Time = cmp.Or(a.Time, fields.Detected)
-	if s.replayed != "" {
+	if s.replayName != "" {
 		fields.Time = fields.Detected // a replayed alert is filed under the time of its detection; see api.Alert.When
 	}
 	return fields

@@ -57,7 +57,7 @@ func newFolding(t *testing.T, cfg evidence.StoreConfig) *folding {
 		f.records = append(f.records, a)
 	})
 	f.worker = s.newWorker("eth0", out)
-	f.annotator.id = ids.Next
+	f.annotator.newID = ids.Next
 	f.end = func() {
 		f.pipe.Flush()
 		s.retire(f.worker)

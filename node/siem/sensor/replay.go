@@ -35,13 +35,13 @@ type replay struct {
 
 	mu sync.Mutex
 	// src, work and out are released when the job ends, because a worker holds memory for flows and evidence.
-	src   source.Source
-	work  *worker
-	out   *alertSink
-	last  api.Replay // their final counters
-	state string
-	err   error
-	ended time.Time
+	src    source.Source
+	worker *worker
+	sink   *alertSink
+	final  api.Replay // their final counters
+	state  string
+	err    error
+	ended  time.Time
 }
 
 // Start begins a replay, which continues after the call returns.
@@ -74,7 +74,7 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.base == nil {
+	if s.runCtx == nil {
 		return nil, api.Problemf(api.CodeUnavailable, "", "the node is not ready to read captures")
 	}
 	running := 0
@@ -86,10 +86,10 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	if running >= maxConcurrentReplays {
 		return nil, api.Problemf(api.CodeBusy, "wait for one to end, or cancel one", "%d replays are running", running)
 	}
-	s.number++
-	ctx, cancel := context.WithCancel(s.base)
+	s.lastReplayNumber++
+	ctx, cancel := context.WithCancel(s.runCtx)
 	j := &replay{
-		id:      "r" + strconv.FormatUint(s.number, 10),
+		id:      "r" + strconv.FormatUint(s.lastReplayNumber, 10),
 		path:    r.Path,
 		started: time.Now(),
 		cancel:  cancel,
@@ -98,14 +98,14 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 		job:     &ingest.Job{},
 		state:   "running",
 	}
-	j.out = newAlertSink(ctx, s, j.job)
-	j.out.grouped = r.Speed <= 0
+	j.sink = newAlertSink(ctx, s, j.job)
+	j.sink.batching = r.Speed <= 0
 	// Unless the request says how to treat the capture's times, its alerts are labelled as replayed and filed under the
 	// current time.
 	if !r.Rebase && !r.OwnTime {
-		j.out.replayed = filepath.Base(r.Path)
+		j.sink.replayName = filepath.Base(r.Path)
 	}
-	j.work = s.newWorker("replay "+j.id, j.out)
+	j.worker = s.newWorker("replay "+j.id, j.sink)
 	s.jobs = append([]*replay{j}, s.jobs...)
 	for _, old := range s.jobs[min(len(s.jobs), maxRetainedReplays):] {
 		s.droppedJobPackets += old.status().Packets
@@ -133,8 +133,8 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	defer r.cancel()
 	// Only this goroutine changes these fields, so it reads them without the lock.
 	src := &timingSource{Source: r.src}
-	work := r.work
-	out := r.out
+	work := r.worker
+	out := r.sink
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -156,13 +156,13 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	r.state = state
 	r.err = err
 	r.ended = time.Now()
-	r.last = r.counters()
-	r.last.First = src.first
-	r.last.Last = src.last
-	r.last.Hints = hints
+	r.final = r.counters()
+	r.final.First = src.first
+	r.final.Last = src.last
+	r.final.Hints = hints
 	r.src = nil
-	r.work = nil
-	r.out = nil
+	r.worker = nil
+	r.sink = nil
 	r.mu.Unlock()
 	close(r.done)
 	st := r.status()
@@ -173,8 +173,8 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 func (r *replay) status() api.Replay {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	st := r.last
-	if r.work != nil {
+	st := r.final
+	if r.worker != nil {
 		st = r.counters()
 	}
 	st.ID = r.id
@@ -196,9 +196,9 @@ func (r *replay) counters() api.Replay {
 	return api.Replay{
 		Packets:   c.Frames,
 		Bytes:     c.Bytes,
-		Flows:     r.work.pipe.Stats().Flows.Created,
-		Raised:    r.out.raised.Load(),
-		Alerts:    r.out.emitted.Load(),
+		Flows:     r.worker.pipe.Stats().Flows.Created,
+		Raised:    r.sink.raised.Load(),
+		Alerts:    r.sink.emitted.Load(),
 		Truncated: c.Truncated > 0,
 	}
 }
@@ -248,8 +248,8 @@ func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	return list, nil
 }
 
-// Replayed reports the packets of all replays since the start as one source. It returns nil before the first replay.
-func (s *Sensor) Replayed() []api.CaptureStatus {
+// ReplayTotals reports the packets of all replays since the start as one source. It returns nil before the first replay.
+func (s *Sensor) ReplayTotals() []api.CaptureStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.jobs) == 0 {

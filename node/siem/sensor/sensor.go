@@ -82,7 +82,7 @@ type Config struct {
 	// no packets are kept until KeepEvidence turns it on
 	EvidenceOff bool
 	// names an alert's group, which protects its evidence; nil: not known
-	Group func(*api.Alert) string
+	GroupOf func(*api.Alert) string
 	// nil: flows, transactions, files and anomalies are not kept
 	Events   Events
 	Governor *governor.Governor // nil: nothing is shed; run by Run
@@ -113,10 +113,10 @@ type Sensor struct {
 	evicted   uint64             // flows evicted by workers that have ended
 
 	mu                sync.Mutex
-	base              context.Context // of Run; nil before it and after it has ended
+	runCtx            context.Context // of Run; nil before it and after it has ended
 	wg                sync.WaitGroup  // replays
 	jobs              []*replay       // newest first
-	number            uint64
+	lastReplayNumber  uint64
 	droppedJobPackets uint64 // packets of replays that are no longer in jobs
 }
 
@@ -144,7 +144,7 @@ func New(cfg Config) (*Sensor, error) {
 // nil.
 func (s *Sensor) Run(ctx context.Context) error {
 	s.mu.Lock()
-	s.base = ctx
+	s.runCtx = ctx
 	s.mu.Unlock()
 	close(s.started)
 	var sources, background sync.WaitGroup
@@ -177,7 +177,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.setRunning(nil)
 	sources.Wait()
 	s.mu.Lock()
-	s.base = nil // no more replays can start
+	s.runCtx = nil // no more replays can start
 	s.mu.Unlock()
 	s.wg.Wait()
 	stopBackground()
@@ -222,12 +222,12 @@ type supervisedSource struct {
 	cancel context.CancelFunc // cancel and ended are guarded by sourcesMu; nil before the start
 	ended  chan struct{}
 
-	mu     sync.Mutex
-	state  string
-	err    error
-	runs   []source.Source // currently being read
-	before source.Counters // counters of runs that have ended
-	out    *alertSink
+	mu            sync.Mutex
+	state         string
+	err           error
+	runs          []source.Source // currently being read
+	endedCounters source.Counters // counters of runs that have ended
+	out           *alertSink
 }
 
 // set changes the source's state and its current runs, and keeps the counters of the previous runs.
@@ -235,7 +235,7 @@ func (s *supervisedSource) set(state string, err error, out *alertSink, runs []s
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range s.runs {
-		s.before = addCounters(s.before, r.Counters())
+		s.endedCounters = addCounters(s.endedCounters, r.Counters())
 	}
 	s.state = state
 	s.err = err
@@ -305,8 +305,8 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 	}
 	out := newAlertSink(ctx, s, job)
 	if supervised.Path != "" && supervised.Speed <= 0 {
-		out.replayed = supervised.Name
-		out.grouped = true
+		out.replayName = supervised.Name
+		out.batching = true
 	}
 	supervised.set("running", nil, out, runs)
 	defer out.flush()
@@ -374,7 +374,7 @@ func (s *Sensor) Sources() []api.CaptureStatus {
 	list := []api.CaptureStatus{}
 	for _, src := range s.currentSources() {
 		src.mu.Lock()
-		c := src.before
+		c := src.endedCounters
 		for _, r := range src.runs {
 			c = addCounters(c, r.Counters())
 		}

@@ -203,7 +203,7 @@ func TestReplaysCountSeparatelyAndWaitForTheLedger(t *testing.T) {
 		}
 	}
 	for _, j := range b.sensor.jobs {
-		if j.work != nil || j.out != nil {
+		if j.worker != nil || j.sink != nil {
 			t.Errorf("replay %s has ended and keeps the memory of its worker", j.id)
 		}
 	}

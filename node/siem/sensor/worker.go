@@ -37,7 +37,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		// first, so that a frame is assigned to its flow before an alert requests it
 		inspectors = append(inspectors, w.rec)
 	}
-	an := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
+	an := &annotator{zones: s.cfg.Zones, rec: w.rec, newID: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
 	an.detector = s.cfg.Inspector(an.onAlert)
 	w.annotator = an
 	cfg := s.cfg.Pipeline
@@ -48,7 +48,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	if s.cfg.Events != nil {
 		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, out.job != nil)
 		w.observer.enrich = s.cfg.Enrich
-		w.observer.replayed = out.replayed != ""
+		w.observer.replayed = out.replayName != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
 	w.source, w.pipe = name, pipeline.New(cfg, append(inspectors, an), sink)
@@ -171,12 +171,12 @@ type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
 	rec      *evidence.Recorder
-	id       func() journal.ID // generates the id of the alert's record, which also names its evidence
+	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
 	out      *alertSink
 	raise    func(raisedAlert)
 
-	flow *flow.Flow // the flow of the current call
-	p    *packet.Packet
+	flow   *flow.Flow // the flow of the current call
+	packet *packet.Packet
 
 	waiting []raisedAlert // alerts waiting for a response, oldest first
 }
@@ -184,23 +184,23 @@ type annotator struct {
 // Packet implements pipeline.Inspector.
 func (an *annotator) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	an.flow = f
-	an.p = p
+	an.packet = p
 	an.detector.Packet(p, f, dir)
 	an.flow = nil
-	an.p = nil
+	an.packet = nil
 }
 
 // Stream implements pipeline.Inspector.
 func (an *annotator) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
 	an.flow = f
-	an.p = p
+	an.packet = p
 	an.detector.Stream(p, f, dir, c)
 }
 
 // Transaction implements pipeline.Inspector.
 func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	an.flow = f
-	an.p = p
+	an.packet = p
 	if len(an.waiting) > 0 && dir == flow.ToClient {
 		an.applyResponse(f, tx)
 	}
@@ -210,7 +210,7 @@ func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 // FlowEnd implements pipeline.Inspector.
 func (an *annotator) FlowEnd(f *flow.Flow) {
 	an.flow = f
-	an.p = nil
+	an.packet = nil
 	an.detector.FlowEnd(f)
 	if len(an.waiting) > 0 {
 		an.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
@@ -220,7 +220,7 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 
 // onAlert annotates an alert from the detector and forwards it.
 func (an *annotator) onAlert(a *alert.Alert) {
-	a.ID = an.id()
+	a.ID = an.newID()
 	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
 		a.Client = alert.SideSource
 		if a.Src == f.Server && a.Dst == f.Client {
@@ -259,11 +259,11 @@ func (an *annotator) tags() (vlan uint16, vni uint32) {
 			vlan = an.flow.VLAN[n-1]
 		}
 		return vlan, an.flow.VNI
-	case an.p != nil:
-		if n := an.p.VLANs; n > 0 {
-			vlan = an.p.VLAN[n-1]
+	case an.packet != nil:
+		if n := an.packet.VLANs; n > 0 {
+			vlan = an.packet.VLAN[n-1]
 		}
-		return vlan, an.p.VNI
+		return vlan, an.packet.VNI
 	}
 	return 0, 0
 }

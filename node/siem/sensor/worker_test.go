@@ -90,7 +90,7 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 		zones:    cfg.Zones,
 		rec:      w.rec,
 		detector: j,
-		id:       journal.NewIDs(journal.Process{1}).Next,
+		newID:    journal.NewIDs(journal.Process{1}).Next,
 		out:      &alertSink{},
 	}
 	g.raise = func(a raisedAlert) {

@@ -126,7 +126,7 @@ func (m *Module) open(h *module.Host) error {
 		Inputs: m.collector.InputsStatus,
 		Assets: m.enrich.Assets,
 		Sources: func() []api.CaptureStatus {
-			return append(m.sensor.Service.Sources(), m.sensor.Service.Replayed()...)
+			return append(m.sensor.Service.Sources(), m.sensor.Service.ReplayTotals()...)
 		},
 	}
 	for _, z := range zones {

@@ -113,7 +113,7 @@ func (m *Module) openSensor() error {
 		return err
 	}
 	cfg.Background = append(cfg.Background, m.watchEvidence)
-	cfg.Group = m.Hooks.GroupOf
+	cfg.GroupOf = m.Hooks.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
