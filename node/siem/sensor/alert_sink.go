@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// The records of a file that is read at full speed go to the intake in groups, because each single record would cost a
+// The records of a file that is read at full speed go to the intake in batches, because each single record would cost a
 // commit with its disk flushes.
 const (
 	batchAgeMax     = 200 * time.Millisecond
@@ -32,7 +32,7 @@ type alertSink struct {
 	log         *slog.Logger
 	addressInfo alertcodec.Known
 
-	groupOf func(*api.Alert) string // may be nil
+	groupOf func(*api.Alert) string // names an alert's triage group; may be nil
 
 	replayName string // name of a capture that is replayed with its own times; otherwise ""
 	batching   bool   // a file is read at full speed
@@ -45,7 +45,7 @@ type alertSink struct {
 	mu    sync.Mutex // guards the fields below, which the workers of one source share
 	fold  *alert.Fold
 	batch []ingest.Record
-	timer *time.Timer // runs while records are grouped
+	timer *time.Timer // runs while records are batched
 }
 
 // totals counts over all sources and replays since the start: the alerts raised, the records emitted after aggregation,
@@ -119,6 +119,7 @@ func (s *alertSink) flush() {
 // emit encodes an aggregated alert and passes it on. The caller holds mu.
 func (s *alertSink) emit(a *alert.Alert) {
 	now := time.Now()
+	// Add the asset, unit and zone that this site knows for the alert's addresses.
 	a = s.addressInfo.Label(a)
 	if s.replayName != "" {
 		marked := *a
@@ -139,7 +140,7 @@ func (s *alertSink) emit(a *alert.Alert) {
 	s.enqueue(ingest.Record{Class: class, Record: r})
 }
 
-// enqueue passes a record on at once or, if another was just sent, adds it to the group. The caller holds mu.
+// enqueue passes a record on at once or, if another was just sent, adds it to the batch. The caller holds mu.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
 		s.batch = append(s.batch, r)
@@ -165,7 +166,7 @@ func (s *alertSink) onBatchTimer() {
 	s.timer.Reset(batchAgeMax)
 }
 
-// flushBatch passes the grouped records to the intake. The caller holds mu.
+// flushBatch passes the batched records to the intake. The caller holds mu.
 func (s *alertSink) flushBatch() {
 	for _, r := range s.batch {
 		s.put(r)

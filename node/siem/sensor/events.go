@@ -79,6 +79,7 @@ func (o *observer) Event(e *event.Event) {
 		o.lost[e.Kind]++
 		return
 	}
+	// Set the arrival time and the name of the source. A replayed event also keeps its own time in a field.
 	e.Ingest = o.arrived
 	e.Str(event.Collector, o.source)
 	if o.replayed {

@@ -142,6 +142,7 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	if len(h.samples) <= healthSamples {
 		return
 	}
+	// Each fault counts Count occurrences out of Of observations. Subtract the oldest sample from both.
 	for i, then := range h.samples[0] {
 		f := &h.Recent[i]
 		f.Count = f.Count - min(f.Count, then.Count)

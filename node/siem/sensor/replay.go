@@ -34,7 +34,7 @@ type replay struct {
 	job *ingest.Job
 
 	mu sync.Mutex
-	// src, work and out are released when the job ends, because a worker holds memory for flows and evidence.
+	// src, worker and sink are released when the job ends, because a worker holds memory for flows and evidence.
 	src    source.Source
 	worker *worker
 	sink   *alertSink
@@ -248,7 +248,8 @@ func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	return list, nil
 }
 
-// ReplayTotals reports the packets of all replays since the start as one source. It returns nil before the first replay.
+// ReplayTotals reports the packets of all replays since the start as one source. It returns nil before the first
+// replay.
 func (s *Sensor) ReplayTotals() []api.CaptureStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -290,6 +290,7 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 	var runs []source.Source
 	var job *ingest.Job
 	if supervised.Path != "" {
+		// A file that is played at a set speed has its packet times shifted to the present.
 		src, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
 		if err != nil {
 			return err

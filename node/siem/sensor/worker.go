@@ -72,6 +72,7 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
+	// Forward all alerts that are still waiting for a response.
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
 	if w.observer != nil {
@@ -148,6 +149,7 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 
 func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
 	a.Level = max(a.Level, b.Level)
+	// Cuts counts the flow directions whose payload was no longer matched.
 	a.Cuts += b.Cuts
 	a.CutBytes += b.CutBytes
 	a.Flows += b.Flows
@@ -221,6 +223,7 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 // onAlert annotates an alert from the detector and forwards it.
 func (an *annotator) onAlert(a *alert.Alert) {
 	a.ID = an.newID()
+	// If the detector did not say which end is the client, derive it from the flow.
 	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
 		a.Client = alert.SideSource
 		if a.Src == f.Server && a.Dst == f.Client {
