@@ -76,7 +76,7 @@ func (n *Node) reload() (config.Reloaded, error) {
 	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),
 		"needs_restart", strings.Join(r.Restart, ","))
 	if g := updated.Governor; g != previous.Governor { // otherwise keep the limit set by `uplink limit`
-		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, Upward: g.Upward}.Rate())
+		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
 	}
 	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
 }

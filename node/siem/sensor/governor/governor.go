@@ -14,18 +14,18 @@ const LevelMax = 6
 
 // Limits holds the resource limits of the process. A zero field is no limit.
 type Limits struct {
-	CPU    float64 // percent of all processors
-	Memory float64 // percent of the machine's memory, or of the cgroup's limit
-	Link   int     // bandwidth of the link upward, Mbit/s
-	Upward float64 // percent of Link that uploads may use
+	CPU           float64 // percent of all processors
+	Memory        float64 // percent of the machine's memory, or of the cgroup's limit
+	Link          int     // bandwidth of the link upward, Mbit/s
+	UploadPercent float64 // percent of Link that uploads may use
 }
 
 // Rate returns how many bytes a second may be sent upward, or 0 for no limit.
 func (l Limits) Rate() int64 {
-	if l.Link <= 0 || l.Upward <= 0 {
+	if l.Link <= 0 || l.UploadPercent <= 0 {
 		return 0
 	}
-	return int64(float64(l.Link) * 1e6 / 8 * l.Upward / 100)
+	return int64(float64(l.Link) * 1e6 / 8 * l.UploadPercent / 100)
 }
 
 // Reading is one measurement of the process's resource usage and of the available resources.
@@ -38,18 +38,18 @@ type Reading struct {
 
 // Status holds the governor's current measurements and counters.
 type Status struct {
-	Level     int     `json:"level"`
-	CPU       float64 `json:"cpu"`    // percent, over the last second
-	Memory    float64 `json:"memory"` // percent
-	CPULimit  float64 `json:"cpu_limit,omitempty"`
-	MemLimit  float64 `json:"memory_limit,omitempty"`
-	Resident  uint64  `json:"resident_bytes"`
-	Raised    uint64  `json:"raised"`  // times the level rose
-	Lowered   uint64  `json:"lowered"` // times it fell
-	Failures  uint64  `json:"failures,omitempty"`
-	Upward    uint64  `json:"upward_bytes"` // sent upward
-	UpwardMax int64   `json:"upward_bytes_per_second,omitempty"`
-	Waited    float64 `json:"upward_waited_seconds"` // time that uploads waited for the bucket
+	Level           int     `json:"level"`
+	CPU             float64 `json:"cpu"`    // percent, over the last second
+	Memory          float64 `json:"memory"` // percent
+	CPULimit        float64 `json:"cpu_limit,omitempty"`
+	MemLimit        float64 `json:"memory_limit,omitempty"`
+	Resident        uint64  `json:"resident_bytes"`
+	Raised          uint64  `json:"raised"`  // times the level rose
+	Lowered         uint64  `json:"lowered"` // times it fell
+	Failures        uint64  `json:"failures,omitempty"`
+	UploadedBytes   uint64  `json:"upward_bytes"` // sent upward
+	UploadRateLimit int64   `json:"upward_bytes_per_second,omitempty"`
+	Waited          float64 `json:"upward_waited_seconds"` // time that uploads waited for the bucket
 }
 
 // Config configures a Governor.
@@ -132,8 +132,8 @@ func (g *Governor) Status() Status {
 	st.Level = g.Level()
 	st.CPULimit = g.cfg.Limits.CPU
 	st.MemLimit = g.cfg.Limits.Memory
-	st.Upward, st.Waited = g.bucket.counts()
-	st.UpwardMax = g.cfg.Limits.Rate()
+	st.UploadedBytes, st.Waited = g.bucket.counts()
+	st.UploadRateLimit = g.cfg.Limits.Rate()
 	return st
 }
 
@@ -166,8 +166,8 @@ func (g *Governor) measure() {
 		g.cfg.SetMemoryLimit(int64(float64(r.Memory) * lim / 100 * softShare))
 	}
 	var cpu, memory float64
-	if passed := now.Sub(g.lastAt); !g.lastAt.IsZero() && passed > 0 && r.Processors > 0 {
-		cpu = 100 * float64(r.CPU-g.last.CPU) / float64(passed) / r.Processors
+	if elapsed := now.Sub(g.lastAt); !g.lastAt.IsZero() && elapsed > 0 && r.Processors > 0 {
+		cpu = 100 * float64(r.CPU-g.last.CPU) / float64(elapsed) / r.Processors
 	}
 	if r.Memory > 0 {
 		memory = 100 * float64(r.Resident) / float64(r.Memory)

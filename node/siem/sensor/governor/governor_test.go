@@ -159,9 +159,9 @@ func (c *pipeConn) Write(b []byte) (int, error) {
 // TestUpwardRate: 100 Mbit/s, of which a tenth is 1.25 MB a second.
 func TestUpwardRate(t *testing.T) {
 	s := &stage{}
-	g := s.governor(Limits{Link: 100, Upward: 10})
-	if g.Status().UpwardMax != 1_250_000 {
-		t.Fatalf("rate %d", g.Status().UpwardMax)
+	g := s.governor(Limits{Link: 100, UploadPercent: 10})
+	if g.Status().UploadRateLimit != 1_250_000 {
+		t.Fatalf("rate %d", g.Status().UploadRateLimit)
 	}
 	c := &pipeConn{s: s}
 	conn := g.Bucket().Conn(context.Background(), c)
@@ -176,7 +176,7 @@ func TestUpwardRate(t *testing.T) {
 	if want := 7 * time.Second; took < want-50*time.Millisecond || took > want+50*time.Millisecond {
 		t.Errorf("10 MB took %v", took)
 	}
-	if st := g.Status(); st.Upward != 10_000_000 || st.Waited < 6.9 || c.got.Len() != 10_000_000 {
+	if st := g.Status(); st.UploadedBytes != 10_000_000 || st.Waited < 6.9 || c.got.Len() != 10_000_000 {
 		t.Errorf("%+v", st)
 	}
 	s.pass(time.Hour) // an idle bucket does not fill beyond a second

@@ -15,7 +15,7 @@ func (m *Module) LoadStatus() api.LoadStatus {
 		CPULimit:          st.CPULimit,
 		Memory:            st.Memory,
 		MemoryLimit:       st.MemLimit,
-		UploadedBytes:     st.Upward,
+		UploadedBytes:     st.UploadedBytes,
 		UploadWaitSeconds: st.Waited,
 		ShedPayloadBytes:  shed.CutBytes,
 		ShedFlows:         shed.Flows,

@@ -73,7 +73,7 @@ func (m *Module) openSensor() error {
 		tuneGC()
 	}
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, Upward: g.Upward},
+		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, UploadPercent: g.Upward},
 		Logger: m.Log.With("part", "governor"),
 		Alarm:  m.raiseOverloadAlert,
 	})
