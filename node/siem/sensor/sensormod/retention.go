@@ -77,6 +77,7 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 	var logged evidence.Stats
 	for {
 		if m.Evidence.Stats().Files > 0 {
+			// Review reloads the closed groups and the incidents, and enforces the store's limits.
 			if err := m.Evidence.Review(); err != nil && ctx.Err() == nil {
 				m.Log.Warn("evidence is ranked by earlier decisions: groups and incidents could not be read",
 					"error", err)
@@ -94,6 +95,9 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 	}
 }
 
+// logLosses logs the evidence lost between two readings. NoRoom counts the files for which protected files left no
+// space, Refused those skipped in a flood of alerts, Lost those that a slow disk missed, and Failed those with a disk
+// error. Displaced counts protected files that were evicted.
 func (m *Module) logLosses(previous, st evidence.Stats) {
 	if st.NoRoom > previous.NoRoom {
 		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax,
@@ -117,6 +121,8 @@ func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
 	return evidenceHealth(m.Evidence.Stats(), time.Now())
 }
 
+// evidenceHealth reports a degraded state if evidence was recently lost. Lack of space is reported unless another kind
+// of failure to store is more recent.
 func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
 	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):

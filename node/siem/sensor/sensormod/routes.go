@@ -36,10 +36,12 @@ type EvidenceRequest struct {
 // EvidenceRoutes declares the route that serves stored packets and files.
 func EvidenceRoutes(r *api.Router, evidence EvidenceService) {
 	o := api.Operation{
-		Method:           "POST",
-		Path:             api.RouteEvidence,
-		ID:               "evidence",
-		Approval:         user.ApproveRaw,
+		Method:   "POST",
+		Path:     api.RouteEvidence,
+		ID:       "evidence",
+		Approval: user.ApproveRaw,
+		// If the call needs approval, the requester repeats it afterwards, because only the requester may see the
+		// response.
 		RequesterRepeats: true,
 		Need:             user.RightRaw,
 		LongRunning:      true,
@@ -133,6 +135,7 @@ func ReplayRoutes(
 	})
 }
 
+// upwardRoutes declares the route that sets the bandwidth limit for uploads to the parent site.
 func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
 	api.Handle(r, "node", api.Operation{
 		Method:  "PUT",

@@ -43,6 +43,7 @@ func (m *Module) Raise(a *alert.Alert) {
 	a.Count = max(a.Count, 1)
 	a.First = cmp.Or(a.First, a.Time)
 	a.Last = cmp.Or(a.Last, a.Time)
+	// Gate wraps Raise so that a suppressed alert is dropped.
 	m.detection.Suppressions.Gate(m.Service.Raise)(a)
 }
 
@@ -95,6 +96,7 @@ func (m *Module) openSensor() error {
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		NewEvaluator: func(emit func(*alert.Alert)) sensor.Evaluator {
 			evaluator := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
+			// Cover masks the parts of the triggering event that an alert quotes.
 			evaluator.Cover = m.masking.MaskAlert
 			return evaluator
 		},
@@ -264,6 +266,7 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		case <-tick.C:
 		}
 		st := m.events.Journal.Stats()
+		// PinnedBytes is the part of the journal that the store still needs.
 		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
 		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !full); err != nil && !logged {
 			logged = true
@@ -272,6 +275,7 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 	}
 }
 
+// counters returns the totals of alerts and packets, and the CPU time used per processor.
 func (m *Module) counters() reconciler.Counters {
 	c := reconciler.Counters{At: time.Now()}
 	c.Alerts, _ = m.Service.Counts()
