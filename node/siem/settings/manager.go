@@ -25,8 +25,8 @@ type Hooks struct {
 	RemoveInput func(name string)
 	Inputs      func() []api.InputStatus
 
-	HomeNet  func(rule string) // in the syntax of signature rules
-	Evidence func(keep bool)
+	SetHomeNet   func(rule string) // in the syntax of signature rules
+	KeepEvidence func(keep bool)
 }
 
 // Manager holds the settings of one node.
@@ -114,7 +114,7 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 	for _, it := range before {
 		switch {
 		// The item is unchanged and keeps running.
-		case slices.ContainsFunc(after, it.same):
+		case slices.ContainsFunc(after, it.sameConfig):
 		case it.isSource():
 			m.hooks.RemoveSource(it.source)
 		default:
@@ -122,14 +122,14 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 		}
 	}
 	if next.homeNet() != previous.homeNet() {
-		m.hooks.HomeNet(next.homeNet())
+		m.hooks.SetHomeNet(next.homeNet())
 	}
 	if keep := next.evidence().Keep; keep != previous.evidence().Keep {
-		m.hooks.Evidence(keep)
+		m.hooks.KeepEvidence(keep)
 	}
 	failed := map[string]error{}
 	for _, it := range after {
-		if slices.ContainsFunc(before, it.same) {
+		if slices.ContainsFunc(before, it.sameConfig) {
 			continue
 		}
 		var err error
@@ -273,7 +273,7 @@ const (
 
 // Setup returns the progress of the initial setup. The caller reports whether the site has its accounts, and whether
 // alerts notify anyone.
-func (m *Manager) Setup(accounts, notified bool) api.Setup {
+func (m *Manager) Setup(hasAccounts, hasNotifications bool) api.Setup {
 	current := m.current.Load()
 	used := func(it item) bool { return it.disabledErr == nil }
 	out := api.Setup{Complete: true}
@@ -281,12 +281,12 @@ func (m *Manager) Setup(accounts, notified bool) api.Setup {
 		id   string
 		done bool
 	}{
-		{stepAccount, accounts},
+		{stepAccount, hasAccounts},
 		{stepHome, current.homeNetworks().Origin != api.OriginDefault},
 		{stepInterface, slices.ContainsFunc(current.sources, used)},
 		{stepInputs, slices.ContainsFunc(current.inputs, used)},
 		{stepEvidence, current.evidence().Origin != api.OriginDefault},
-		{stepNotification, notified},
+		{stepNotification, hasNotifications},
 	} {
 		state := "done"
 		if !step.done {

@@ -38,7 +38,7 @@ type item struct {
 func (it item) isSource() bool { return it.kind == kindSource }
 func (it item) label() string  { return it.kind + " " + it.name }
 
-func (it item) same(other item) bool {
+func (it item) sameConfig(other item) bool {
 	return it.kind == other.kind && it.fingerprint == other.fingerprint
 }
 

@@ -46,8 +46,8 @@ func newBench(t *testing.T, dir, yaml string) *bench {
 		Sources:      func() []api.CaptureStatus { return nil },
 		Inputs:       func() []api.InputStatus { return nil },
 		CheckInput:   func(config.Input) error { return nil },
-		HomeNet:      func(rule string) { b.told = append(b.told, rule) },
-		Evidence:     func(bool) { b.told = append(b.told, "evidence") },
+		SetHomeNet:   func(rule string) { b.told = append(b.told, rule) },
+		KeepEvidence: func(bool) { b.told = append(b.told, "evidence") },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func (m *Module) attachSettings() error {
 		RemoveSource: func(c config.Capture) { m.sensor.Service.Remove(sensormod.SensorSource(c)) },
 		Sources:      m.sensor.Service.Sources,
 		CheckInput:   m.checkInput, AddInput: m.addInput, RemoveInput: m.svc.Remove, Inputs: m.InputsStatus,
-		HomeNet: m.setHomeNet, Evidence: m.sensor.Service.KeepEvidence,
+		SetHomeNet: m.setHomeNet, KeepEvidence: m.sensor.Service.KeepEvidence,
 	})
 }
 
