@@ -136,6 +136,7 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 		}
 	}
 	switch {
+	// A name must be usable as a path element. "replays" is reserved for the source that stands for all replays.
 	case strings.Contains(name, "/") || strings.Trim(name, ".") == "" || name != strings.TrimSpace(name) ||
 		kind == kindSource && name == "replays":
 		return api.Problemf(api.CodeBadRequest,

@@ -52,6 +52,8 @@ func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) er
 		}
 	}
 	for key, path := range in.Files() {
+		// A setting may refer to a file only if the request carries the file's text, or the input already used that
+		// path.
 		if _, sent := c.Files[key]; path != "" && !sent && path != before[key] {
 			return api.Problemf(api.CodeNotAllowed,
 				"send its text under files; to name a file, ask the node's operator",
@@ -117,6 +119,7 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 				filepath.Join(pattern, "*.log"))
 		}
 		names, _ := filepath.Glob(pattern) // the pattern is already validated
+		// One readable file is enough. Report an error only if none of the eligible files can be opened.
 		var refused error
 		for _, name := range names {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {

@@ -160,6 +160,7 @@ func (s *state) homeNetworks() api.HomeNetworks {
 		text = s.file.HomeNet
 	}
 	out := api.HomeNetworks{Networks: []string{text}, Origin: api.OriginDefault}
+	// Split a flat list such as [a,b] into its networks. A nested list stays one text.
 	if inner := strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"); !strings.ContainsAny(inner, "[]") {
 		out.Networks = strings.Split(inner, ",")
 	}
