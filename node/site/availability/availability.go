@@ -82,6 +82,7 @@ func (s *Service) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			break
 		}
+		// Save a span as soon as it ends, and the open span once per saveInterval.
 		s.save(s.sample(serving))
 		if time.Since(saved) >= saveInterval && serving {
 			s.save(s.currentSpan())
