@@ -38,7 +38,7 @@ func running(t testing.TB) (Site, *archive.Archive, *gmcrypto.PrivateKey) {
 		t.Fatal(err)
 	}
 	return Site{
-		Node: "n1", Credentials: cred, Pieces: a,
+		Node: "n1", Credentials: cred, SegmentSource: a,
 		State: func(w io.Writer) (uint64, error) { _, err := io.WriteString(w, "state of a site"); return 7, err },
 		ListSegments: func() (list []archive.Digest, err error) {
 			return list, a.Files(func(f archive.File) error { list = append(list, f.Digest); return nil })

@@ -68,11 +68,11 @@ func (c chunkStore) get(name string) ([]byte, error) {
 	if sum := gmcrypto.SM3(ciphertext); hex.EncodeToString(sum[:]) != name {
 		return nil, fmt.Errorf("chunk %.16s is damaged", name)
 	}
-	packed, err := c.sealer.OpenDeterministic(nil, bytes.TrimPrefix(ciphertext, []byte(chunkMagic)))
+	compressed, err := c.sealer.OpenDeterministic(nil, bytes.TrimPrefix(ciphertext, []byte(chunkMagic)))
 	if err != nil {
 		return nil, fmt.Errorf("chunk %.16s: %w", name, err)
 	}
-	return s2.Decode(nil, packed)
+	return s2.Decode(nil, compressed)
 }
 
 // isChunk reports whether the file is a chunk rather than a segment.

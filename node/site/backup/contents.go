@@ -16,8 +16,8 @@ import (
 // Contents lists the data in a backup other than the ledger. It is stored as JSON in one chunk, which the manifest
 // names. Fields may only be added.
 type Contents struct {
-	Items map[string][]string `json:"items"` // the chunks of each item, by the item's name
-	Facts json.RawMessage     `json:"facts"` // metadata from the writer of the items
+	Items    map[string][]string `json:"items"` // the chunks of each item, by the item's name
+	Metadata json.RawMessage     `json:"facts"` // metadata from the writer of the items
 
 	store chunkStore
 }
@@ -63,11 +63,11 @@ func (s *Site) writeContents(
 		ctx:      ctx,
 		contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}},
 	}
-	facts, err := s.Contents(w)
+	metadata, err := s.Contents(w)
 	if err != nil {
 		return nil, 0, err
 	}
-	w.contents.Facts, err = json.Marshal(facts)
+	w.contents.Metadata, err = json.Marshal(metadata)
 	if err != nil {
 		return nil, 0, err
 	}

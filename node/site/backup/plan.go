@@ -43,13 +43,13 @@ func (p Plan) active() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != 
 
 // Manager makes the backups of one node, and verifies each with a trial restore.
 type Manager struct {
-	Site    Site
-	Data    string // the node's data directory
-	Archive string // directory of the node's archive segments
-	Ensure  func(context.Context, archive.Digest) error
-	Plan    func() Plan
-	Open    func(context.Context) (net.Conn, error) // opens a stream to the parent
-	Logger  *slog.Logger
+	Site          Site
+	Data          string // the node's data directory
+	ArchiveDir    string // directory of the node's archive segments
+	EnsureSegment func(context.Context, archive.Digest) error
+	Plan          func() Plan
+	Open          func(context.Context) (net.Conn, error) // opens a stream to the parent
+	Logger        *slog.Logger
 
 	takeMu  sync.Mutex
 	lastErr atomic.Pointer[error] // error of the last scheduled backup
@@ -109,7 +109,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	dir := filepath.Join(m.Data, outgoingDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	site := m.Site
-	site.Pieces = nil
+	site.SegmentSource = nil
 	site.previous = lastBackupName(History(m.Data))
 	made, chunks, err := m.take(ctx, site, dir)
 	if err != nil {
@@ -122,10 +122,10 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	// made.Note is the path of the manifest, which is sent last.
 	paths := []string{stateFileOf(made.ManifestPath)}
 	for _, d := range segments {
-		if err := m.Ensure(ctx, d); err != nil {
+		if err := m.EnsureSegment(ctx, d); err != nil {
 			return made, err
 		}
-		paths = append(paths, segmentPath(m.Archive, d.String()))
+		paths = append(paths, segmentPath(m.ArchiveDir, d.String()))
 	}
 	for _, name := range chunks {
 		paths = append(paths, chunkStore{dir: dir}.path(name))
@@ -186,11 +186,11 @@ func (m *Manager) Check(context.Context) (telemetry.State, string) {
 	if err := m.lastErr.Load(); err != nil && m.Plan().active() {
 		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()
 	}
-	switch made := History(m.Data); {
-	case len(made) == 0:
-	case made[0].UnverifiedReason != "":
-		return telemetry.Degraded, "the last backup was not restored on trial: " + made[0].UnverifiedReason
-	case made[0].Key != "" && made[0].Key != m.keyFingerprint():
+	switch history := History(m.Data); {
+	case len(history) == 0:
+	case history[0].UnverifiedReason != "":
+		return telemetry.Degraded, "the last backup was not restored on trial: " + history[0].UnverifiedReason
+	case history[0].Key != "" && history[0].Key != m.keyFingerprint():
 		return telemetry.Degraded, "the site's key has changed since this node's last backup: take another (fengsui node backup)"
 	}
 	return telemetry.OK, ""

@@ -36,16 +36,16 @@ func county(t *testing.T, quota int64) (k *Manager, a *archive.Archive, kept str
 	state, err := fsm.Open(t.TempDir(), nil)
 	check(t, err)
 	t.Cleanup(func() { check(t, state.Close()) })
-	k = &Manager{Data: t.TempDir(), Archive: t.TempDir(), Logger: slog.New(slog.DiscardHandler)}
-	a, err = archive.Open(archive.Config{Dir: k.Archive, Sealer: site.Credentials.Sealer})
+	k = &Manager{Data: t.TempDir(), ArchiveDir: t.TempDir(), Logger: slog.New(slog.DiscardHandler)}
+	a, err = archive.Open(archive.Config{Dir: k.ArchiveDir, Sealer: site.Credentials.Sealer})
 	check(t, err)
-	site.State, site.Tables, site.Pieces = state.Copy, func() []fsm.Spec { return nil }, a
+	site.State, site.Tables, site.SegmentSource = state.Copy, func() []fsm.Spec { return nil }, a
 	site.ListSegments = func() (list []archive.Digest, err error) {
 		err = a.Files(func(f archive.File) error { list = append(list, f.Digest); return nil })
 		return list, err
 	}
 	depot := &Store{Dir: t.TempDir(), Name: "city", Quota: func() int64 { return quota }}
-	k.Site, k.Ensure, k.Plan = site, a.Ensure, func() Plan { return Plan{Every: time.Minute, Parent: "city"} }
+	k.Site, k.EnsureSegment, k.Plan = site, a.Ensure, func() Plan { return Plan{Every: time.Minute, Parent: "city"} }
 	k.Open = func(ctx context.Context) (net.Conn, error) {
 		near, far := net.Pipe()
 		go func() { _ = depot.Serve(ctx, far, identity.Peer{Site: "440000"}) }() // the child hears of it

@@ -209,10 +209,10 @@ func pruneBackups(dir string) (used int64, err error) {
 		return at
 	}
 	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
-	kept := map[string]bool{}
+	retained := map[string]bool{}
 	oldestArrival := time.Time{}
 	for _, manifest := range names[:min(len(names), maxBackupsPerChild)] {
-		kept[manifest], kept[stateFileOf(manifest)], oldestArrival = true, true, arrivalTime(manifest)
+		retained[manifest], retained[stateFileOf(manifest)], oldestArrival = true, true, arrivalTime(manifest)
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -223,7 +223,7 @@ func pruneBackups(dir string) (used int64, err error) {
 			return err
 		}
 		name := strings.TrimSuffix(e.Name(), partSuffix)
-		if datedName.MatchString(name) && !kept[e.Name()] ||
+		if datedName.MatchString(name) && !retained[e.Name()] ||
 			segmentName.MatchString(name) && info.ModTime().Before(oldestArrival) {
 			return durable.Remove(path)
 		}

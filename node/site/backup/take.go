@@ -27,9 +27,9 @@ type Site struct {
 	State func(w io.Writer) (index uint64, err error)
 	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
 	ListSegments func() ([]archive.Digest, error)
-	// Pieces is the source of the segments, on this node or another. If it is nil, the segments are only counted, and
+	// SegmentSource is the source of the segments, on this node or another. If it is nil, the segments are only counted, and
 	// the caller copies them.
-	Pieces archive.Source
+	SegmentSource archive.Source
 	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
 	// there is no such data.
 	Contents func(*Writer) (facts any, err error)
@@ -41,8 +41,8 @@ type Site struct {
 	previous string // name of the previous backup, if that is in another directory
 }
 
-// Taken is the result of a backup.
-type Taken struct {
+// Result is the result of a backup.
+type Result struct {
 	ManifestPath     string    `json:"note"` // path of the manifest
 	At               time.Time `json:"at"`
 	Index            uint64    `json:"index"`
@@ -57,7 +57,7 @@ type Taken struct {
 
 // Take writes a backup into dir, which it creates if needed. It does not copy again the data that earlier backups have
 // copied.
-func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
+func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	keys, err := s.Credentials.Recoverable()
 	if err != nil {
 		return nil, err
@@ -102,7 +102,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err := s.writeManifest(path, &manifest); err != nil {
 		return nil, err
 	}
-	t := &Taken{
+	t := &Result{
 		ManifestPath: path,
 		At:           at,
 		Index:        manifest.Index,
@@ -178,13 +178,13 @@ func (s *Site) copySegments(
 		return 0, err
 	}
 	manifest.Segments = len(segments)
-	if s.Pieces == nil {
+	if s.SegmentSource == nil {
 		return 0, nil
 	}
 	target, err := archive.Open(archive.Config{
 		Dir:    filepath.Join(dir, segmentsDir),
 		Sealer: s.Credentials.Sealer,
-		Source: s.Pieces,
+		Source: s.SegmentSource,
 	})
 	if err != nil {
 		return 0, fmt.Errorf("opening the backup's segments: %w", err)

@@ -63,20 +63,20 @@ const childBackupsDir = "backups"
 func (m *Module) openBackups() error {
 	m.svc = &backup.Manager{
 		Site: backup.Site{
-			Node:         m.Config.Node,
-			Version:      m.Version,
-			Credentials:  m.Cred,
-			State:        m.mesh.State.Copy,
-			ListSegments: m.segments,
-			Pieces:       segmentSource{m},
-			Tables:       func() []fsm.Spec { return m.mesh.Tables(m.Site) },
-			Contents:     m.contents,
+			Node:          m.Config.Node,
+			Version:       m.Version,
+			Credentials:   m.Cred,
+			State:         m.mesh.State.Copy,
+			ListSegments:  m.segments,
+			SegmentSource: segmentSource{m},
+			Tables:        func() []fsm.Spec { return m.mesh.Tables(m.Site) },
+			Contents:      m.contents,
 		},
-		Data:    m.Config.Data,
-		Archive: filepath.Join(m.Config.Data, format.ArchiveDir),
-		Ensure:  m.storage.Archive.Ensure,
-		Plan:    m.backupPlan,
-		Logger:  m.Log.With("part", "backup"),
+		Data:          m.Config.Data,
+		ArchiveDir:    filepath.Join(m.Config.Data, format.ArchiveDir),
+		EnsureSegment: m.storage.Archive.Ensure,
+		Plan:          m.backupPlan,
+		Logger:        m.Log.With("part", "backup"),
 		Open: func(ctx context.Context) (net.Conn, error) {
 			conn, err := m.tree.Up.Open(ctx, link.KindBackup)
 			if err != nil {

@@ -55,7 +55,7 @@ func openBackup(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
 		return nil, err
 	}
 	r := &restorer{contents: contents}
-	return r, json.Unmarshal(contents.Facts, &r.nodeInfo)
+	return r, json.Unmarshal(contents.Metadata, &r.nodeInfo)
 }
 
 // Addresses returns the listen and advertise addresses of the node that made a backup, as far as the backup records
