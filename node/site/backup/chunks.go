@@ -75,7 +75,7 @@ func (c chunkStore) get(name string) ([]byte, error) {
 	return s2.Decode(nil, compressed)
 }
 
-// isChunk reports whether the file is a chunk rather than a segment.
+// isChunk reports whether the file is a chunk rather than a segment (an archive file of old ledger records).
 func isChunk(path string) bool {
 	f, err := os.Open(path)
 	if err != nil {

@@ -49,7 +49,8 @@ type Manifest struct {
 	Keys     *enrol.Recoverable `json:"keys"`
 }
 
-// Copy is one backup in a directory.
+// Copy is one backup in a directory. It consists of a signed manifest, a snapshot of the ledger (the "state"), and the
+// archive segments and chunks that those refer to.
 type Copy struct {
 	Manifest
 	dir       string
@@ -112,6 +113,8 @@ func readManifest(path string) (*Copy, error) {
 	return parseManifest(b, filepath.Dir(path))
 }
 
+// parseManifest parses a manifest file, which is one line of JSON followed by its signature in base64. It does not
+// verify the signature.
 func parseManifest(b []byte, dir string) (*Copy, error) {
 	raw, tail, ok := bytes.Cut(b, []byte("\n"))
 	if !ok {

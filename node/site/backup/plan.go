@@ -43,9 +43,10 @@ func (p Plan) active() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != 
 
 // Manager makes the backups of one node, and verifies each with a trial restore.
 type Manager struct {
-	Site          Site
-	Data          string // the node's data directory
-	ArchiveDir    string // directory of the node's archive segments
+	Site       Site
+	Data       string // the node's data directory
+	ArchiveDir string // directory of the node's archive segments
+	// EnsureSegment fetches an archive segment to this node if it is missing here.
 	EnsureSegment func(context.Context, archive.Digest) error
 	Plan          func() Plan
 	Open          func(context.Context) (net.Conn, error) // opens a stream to the parent
@@ -119,7 +120,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	if err != nil {
 		return made, err
 	}
-	// made.Note is the path of the manifest, which is sent last.
+	// The manifest is sent last.
 	paths := []string{stateFileOf(made.ManifestPath)}
 	for _, d := range segments {
 		if err := m.EnsureSegment(ctx, d); err != nil {

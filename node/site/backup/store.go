@@ -98,6 +98,8 @@ func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) 
 	return err
 }
 
+// serve receives the files that a child offers, one at a time, into dir. The manifest comes last and completes the
+// backup.
 func (st *Store) serve(s session, dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
@@ -223,6 +225,8 @@ func pruneBackups(dir string) (used int64, err error) {
 			return err
 		}
 		name := strings.TrimSuffix(e.Name(), partSuffix)
+		// Remove the manifests and states of backups that are not retained, and the segments and chunks that no
+		// retained backup has touched.
 		if datedName.MatchString(name) && !retained[e.Name()] ||
 			segmentName.MatchString(name) && info.ModTime().Before(oldestArrival) {
 			return durable.Remove(path)

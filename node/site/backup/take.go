@@ -23,11 +23,11 @@ import (
 type Site struct {
 	Node, Version string
 	Credentials   *enrol.Credentials
-	// State writes a snapshot and returns the index of its last entry.
+	// State writes a snapshot of the ledger's state and returns the index of its last entry.
 	State func(w io.Writer) (index uint64, err error)
 	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
 	ListSegments func() ([]archive.Digest, error)
-	// SegmentSource is the source of the segments, on this node or another. If it is nil, the segments are only counted, and
+	// SegmentSource provides the segments, from this node or another. If it is nil, the segments are only counted, and
 	// the caller copies them.
 	SegmentSource archive.Source
 	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
@@ -41,7 +41,7 @@ type Site struct {
 	previous string // name of the previous backup, if that is in another directory
 }
 
-// Result is the result of a backup.
+// Result describes a backup that Take has written.
 type Result struct {
 	ManifestPath     string    `json:"note"` // path of the manifest
 	At               time.Time `json:"at"`
