@@ -25,6 +25,7 @@ func (m *Module) segments() (list []archive.Digest, err error) {
 	// The difference is clamped to -1, 0 or 1, so that it fits an int.
 	slices.SortFunc(runs, func(a, b *journal.Run) int { return int(min(max(b.Newest-a.Newest, -1), 1)) })
 	for _, r := range runs {
+		// A run is a range of journal records. Once it is sealed, it is stored in an archive segment.
 		if r.Sealed && !r.Expired {
 			list = append(list, r.Segment)
 		}
