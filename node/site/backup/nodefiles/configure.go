@@ -48,7 +48,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 			return s.Key == "capture.external_net"
 		})
 	}
-	if _, held := r.contents.Items[itemConfig]; held {
+	if _, inBackup := r.contents.Items[itemConfig]; inBackup {
 		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
 			return nil, err
 		}
@@ -101,10 +101,10 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 }
 
 // dropSetting removes the setting that a problem is about, and reports whether that setting came from the backup.
-func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
-	if i := indexOf(*taken, p.Key); i >= 0 {
-		r.AddMissing(p.Key, "was %s, and %s", (*taken)[i].Value, p.Text)
-		*taken = slices.Delete(*taken, i, i+1)
+func (r *restorer) dropSetting(fromBackup *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
+	if i := indexOf(*fromBackup, p.Key); i >= 0 {
+		r.AddMissing(p.Key, "was %s, and %s", (*fromBackup)[i].Value, p.Text)
+		*fromBackup = slices.Delete(*fromBackup, i, i+1)
 		return true
 	}
 	// Otherwise the key may name a list entry, as in inputs[2].listen.
@@ -131,7 +131,7 @@ func (r *restorer) quotePath(file, path string) string {
 
 // adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It reports the
 // others in the result.
-func (r *restorer) adaptKeys(existing config.Portable) (taken []config.Setting, err error) {
+func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting, err error) {
 	var certificates []config.Setting
 	complete := true
 	for _, s := range r.Config.Keys {
@@ -151,7 +151,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (taken []config.Setting, 
 				return nil, err
 			}
 			if reason == "" {
-				taken = append(taken, s)
+				adapted = append(adapted, s)
 			} else if s.Key == "passphrase_file" {
 				r.AddMissing(s.Key,
 					"%s, so this node's key is not encrypted; to have that, put the file there and restore again",
@@ -162,14 +162,14 @@ func (r *restorer) adaptKeys(existing config.Portable) (taken []config.Setting, 
 		}
 	}
 	if complete {
-		return append(taken, certificates...), nil
+		return append(adapted, certificates...), nil
 	}
 	for _, s := range certificates {
 		r.AddMissing(s.Key,
 			"was %s; backups hold no keys of the console, which now has a certificate of the site's own authority",
 			s.Text())
 	}
-	return taken, nil
+	return adapted, nil
 }
 
 // adaptLists returns the existing lists, extended by the backup's entries that have new names and suit this machine.
@@ -251,11 +251,11 @@ func (r *restorer) rebase(path string) string {
 // config.d if path is outside the data directory. It returns the path used, or "" if the backup does not have the file.
 func (r *restorer) restoreReferencedFile(oldPath, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
-		path = filepath.Join(r.dir, namedDir, filepath.Clean(string(filepath.Separator)+oldPath))
+		path = filepath.Join(r.dir, referencedDir, filepath.Clean(string(filepath.Separator)+oldPath))
 	}
 	found := ""
 	for item := range r.contents.Items {
-		name, named := strings.CutPrefix(item, prefixNamed)
+		name, named := strings.CutPrefix(item, prefixReferenced)
 		if within, err := filepath.Rel(oldPath, name); named && err == nil && filepath.IsLocal(within) {
 			if complete, err := r.restoreItem(item, filepath.Join(path, within)); !complete {
 				return "", err

@@ -177,21 +177,21 @@ func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 
 // noteExcluded adds notes about the data that the node had but that backups do not include.
 func (r *restorer) noteExcluded() {
-	if r.Events {
+	if r.StoredEvents {
 		r.AddMissing("events",
 			"flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
 	}
-	if r.Evidence > 0 {
-		r.AddMissing("evidence", "%d files with the packets behind alerts", r.Evidence)
+	if r.EvidenceFiles > 0 {
+		r.AddMissing("evidence", "%d files with the packets behind alerts", r.EvidenceFiles)
 	}
-	if r.Samples > 0 {
-		r.AddMissing("files.store", "%d files kept from the traffic; the reports about them are back", r.Samples)
+	if r.SampleFiles > 0 {
+		r.AddMissing("files.store", "%d files kept from the traffic; the reports about them are back", r.SampleFiles)
 	}
 	if len(r.Children) > 0 {
 		r.AddMissing("backups", "the backups that %s kept here: run fengsui node backup there",
 			strings.Join(r.Children, ", "))
 	}
-	for _, reason := range r.Unread {
+	for _, reason := range r.ReadErrors {
 		r.AddMissing("files", "could not be read when the backup was made: %s", reason)
 	}
 }

@@ -28,26 +28,26 @@ const (
 	itemObservations = "observations"
 	itemConfig       = "configuration"
 	prefixData       = "data/" // followed by a path inside the data directory
-	prefixNamed      = "file:" // followed by the absolute path of a file that the configuration refers to
+	prefixReferenced = "file:" // followed by the absolute path of a file that the configuration refers to
 
 	observationsFile = "shelves.db"
 	settingsFile     = "settings.json"
-	namedDir         = "config.d"
+	referencedDir    = "config.d"
 	originalFile     = config.FileName + ".backup"
 	previousFile     = config.FileName + ".before-restore"
 
-	namedBytesMax = 256 << 20
+	referencedBytesMax = 256 << 20
 )
 
 // nodeInfo is a backup's metadata about its node. Fields may only be added.
 type nodeInfo struct {
-	Data     string          `json:"data"` // the node's data directory
-	Config   config.Portable `json:"config"`
-	Events   bool            `json:"events,omitempty"` // the node stored events itself
-	Evidence int             `json:"evidence,omitempty"`
-	Samples  int             `json:"samples,omitempty"`
-	Children []string        `json:"children,omitempty"` // the children whose backups it kept
-	Unread   []string        `json:"unread,omitempty"`   // files that could not be read, each with the reason
+	Data          string          `json:"data"` // the node's data directory
+	Config        config.Portable `json:"config"`
+	StoredEvents  bool            `json:"events,omitempty"` // the node stored events itself
+	EvidenceFiles int             `json:"evidence,omitempty"`
+	SampleFiles   int             `json:"samples,omitempty"`
+	Children      []string        `json:"children,omitempty"` // the children whose backups it kept
+	ReadErrors    []string        `json:"unread,omitempty"`   // files that could not be read, each with the reason
 }
 
 // Node holds the parts of a running node that a backup needs.
@@ -68,16 +68,16 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 		return nil, err
 	}
 	info := &nodeInfo{
-		Data:     data,
-		Config:   cfg.Portable(),
-		Samples:  countFiles(cfg.Files.Store),
-		Evidence: countFiles(cfg.Evidence.Dir),
+		Data:          data,
+		Config:        cfg.Portable(),
+		SampleFiles:   countFiles(cfg.Files.Store),
+		EvidenceFiles: countFiles(cfg.Evidence.Dir),
 	}
 	if cfg.Evidence.Dir == "" {
-		info.Evidence = countFiles(filepath.Join(data, "evidence"))
+		info.EvidenceFiles = countFiles(filepath.Join(data, "evidence"))
 	}
 	_, err = os.Stat(filepath.Join(data, format.StoreDir))
-	info.Events = err == nil && !cfg.Store.Off && !cfg.Store.IsExternal()
+	info.StoredEvents = err == nil && !cfg.Store.Off && !cfg.Store.IsExternal()
 	children, _ := os.ReadDir(n.ChildBackups) // most sites keep none
 	for _, child := range children {
 		if manifests, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(manifests) > 0 {
@@ -92,7 +92,7 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 		more, err := list()
 		paths = append(paths, more...)
 		if err != nil {
-			info.Unread = append(info.Unread, err.Error())
+			info.ReadErrors = append(info.ReadErrors, err.Error())
 		}
 	}
 	files := map[string]string{} // paths by item
@@ -136,8 +136,8 @@ func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 			paths = filesIn(s.Text())
 		}
 		for _, path := range paths {
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= namedBytesMax {
-				files[prefixNamed+path] = path
+			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= referencedBytesMax {
+				files[prefixReferenced+path] = path
 			}
 		}
 	}
@@ -147,7 +147,7 @@ func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) { // a missing file has just been replaced by a newer one
-			i.Unread = append(i.Unread, err.Error())
+			i.ReadErrors = append(i.ReadErrors, err.Error())
 		}
 		return nil
 	}
