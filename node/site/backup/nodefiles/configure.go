@@ -36,6 +36,7 @@ func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, l
 // existing settings take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
+	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
 	existing := cfg.Portable()
 	before, err := os.ReadFile(path)
 	if err == nil {

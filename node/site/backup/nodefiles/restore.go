@@ -144,6 +144,7 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 			from.err)
 		err = nil
 	}
+	// Host agents know the site by its old address, so warn if that has changed.
 	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
 		textOf(r.Config.Keys,
 			"advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
