@@ -55,6 +55,7 @@ func (m *Module) open(h *module.Host) error {
 		func() (n uint64) {
 			for _, l := range m.Inventory.Losses() {
 				if l.Refilled.IsZero() {
+					// More counts the further files that this loss stands for.
 					n += uint64(1 + l.More)
 				}
 			}
