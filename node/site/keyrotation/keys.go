@@ -27,16 +27,16 @@ type Config struct {
 	LeaderChanged func() <-chan struct{} // closed when the result of IsLeader may have changed
 	// Open opens a renewal stream to the parent. It is not called at the top site.
 	Open func(ctx context.Context) (net.Conn, error)
-	// Renewed is called after the site's key, and with it this node's certificate, has changed.
-	Renewed func()
-	// Parent returns the newest site chain that the parent's nodes have presented. It returns nil before the first
+	// OnRenewed is called after the site's key, and with it this node's certificate, has changed.
+	OnRenewed func()
+	// ParentChain returns the newest site chain that the parent's nodes have presented. It returns nil before the first
 	// contact, and at the top site.
-	Parent func() []*identity.Certificate
-	Tree   *topology.Lineage
-	Roots  Roots
-	// Resign signs one document of this site again that was signed with a replaced key, and reports whether there was
+	ParentChain func() []*identity.Certificate
+	Tree        *topology.Lineage
+	Roots       Roots
+	// ReSign signs one document of this site again that was signed with a replaced key, and reports whether there was
 	// one.
-	Resign func(ctx context.Context) (bool, error)
+	ReSign func(ctx context.Context) (bool, error)
 	Logger *slog.Logger
 }
 
@@ -175,13 +175,13 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 			m.issuerNoLongerAbove(cred.SiteChain())):
 		return true, m.certify(ctx, shared)
 	}
-	return m.cfg.Resign(ctx)
+	return m.cfg.ReSign(ctx)
 }
 
 // hasNewerIssuer reports whether the parent has a newer certificate than the one that issued the site's own, with
 // another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time.
 func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
-	for _, cert := range m.cfg.Parent() { // after a move, the issuer is further up in the new parent's chain
+	for _, cert := range m.cfg.ParentChain() { // after a move, the issuer is further up in the new parent's chain
 		if cert.Site() == chain[1].Site() {
 			return !cert.Equal(chain[1]) && !cert.NotBefore().Before(chain[1].NotBefore())
 		}
@@ -192,7 +192,7 @@ func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
 // issuerNoLongerAbove reports whether the site's certificate was issued by a site that is no longer above it, and the
 // new parent is known.
 func (m *Manager) issuerNoLongerAbove(chain []*identity.Certificate) bool {
-	return m.cfg.Parent() != nil && !m.cfg.Tree.Above(chain[1].Site(), chain[0].Site())
+	return m.cfg.ParentChain() != nil && !m.cfg.Tree.Above(chain[1].Site(), chain[0].Site())
 }
 
 // learnRoots adopts the roots that were announced to the tree.
@@ -290,7 +290,7 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	if renewed {
 		m.cfg.Logger.Info("the site has a new key, and this node has a certificate signed by it",
 			"number", shared.Number)
-		m.cfg.Renewed()
+		m.cfg.OnRenewed()
 	}
 	return nil
 }

@@ -105,11 +105,11 @@ func (t *Tree) openServers() error {
 		IsLeader:      t.Cluster.IsLeader,
 		LeaderChanged: t.Cluster.LeaderWatch,
 		Open:          t.Up.openRenew,
-		Renewed:       t.mesh.Link.Renewed,
-		Parent:        t.parentChain,
+		OnRenewed:     t.mesh.Link.Renewed,
+		ParentChain:   t.parentChain,
 		Tree:          &t.Lineage,
 		Roots:         roots{t},
-		Resign:        t.resignStalePolicy,
+		ReSign:        t.resignStalePolicy,
 		Logger:        log,
 	})
 	t.openSteering()
