@@ -55,7 +55,7 @@ type Manager struct {
 	cfg Config
 
 	mu         sync.Mutex           // serializes changes
-	adopted    uint64               // number of the keys adopted last
+	adopted    uint64               // generation number of the keys that this node adopted last
 	siteKey    *gmcrypto.PrivateKey // the site key among them, which may not be certified yet
 	lastNotDue time.Time            // when this node started, or last found the root not due for renewal
 
@@ -152,6 +152,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 			return false, err
 		}
 		shared.Chain = nil
+		// Drawn is the time at which the keys were generated.
 		shared.Drawn = now
 		if isTop {
 			shared.Chain, err = cred.SuccessorRoots(secrets.SiteKey.Public(), now)
@@ -162,6 +163,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		return true, m.commit(ctx, shared, secrets)
 	case isTop && m.rootDue(now):
 		return true, m.rotateRoot(ctx, shared)
+	// The root has been replaced, and the current list of roots has not been announced yet.
 	case isTop && len(cred.Roots()) > 1 && !slices.EqualFunc(announced, cred.Roots(), (*identity.Certificate).Equal):
 		return true, m.cfg.Roots.Announce(ctx, cred.Roots())
 	// The site key has no certificate yet. Number is 0 while the first node's initial keys are in use.
@@ -170,6 +172,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	// Some nodes have no wrapped copy of the secrets yet.
 	case shared.Number > 0 && len(shared.Missing) > 0:
 		return true, m.commit(ctx, shared, m.currentSecrets())
+	// The site's certificate is due for renewal, or its issuer has a newer certificate or is no longer above this site.
 	case !isTop &&
 		(!now.Before(renewAt(cred.SiteCertificate())) || m.hasNewerIssuer(cred.SiteChain()) ||
 			m.issuerNoLongerAbove(cred.SiteChain())):
