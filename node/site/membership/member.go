@@ -57,8 +57,8 @@ type reply struct {
 
 // Site is the information about a site that a node may have missed while it was away.
 type Site struct {
-	Roll   map[string]gmcrypto.Fingerprint `json:"roll"`   // key fingerprints of the site's nodes, by name
-	Starts uint64                          `json:"starts"` // how often the asking node has been seen to start
+	NodeKeys map[string]gmcrypto.Fingerprint `json:"roll"`   // key fingerprints of the site's nodes, by name
+	Starts   uint64                          `json:"starts"` // how often the asking node has been seen to start
 }
 
 // Handler answers the other nodes of the site.

@@ -56,11 +56,11 @@ func TestJoin(t *testing.T) {
 func TestSite(t *testing.T) {
 	want := map[string]gmcrypto.Fingerprint{"n1": gmcrypto.SM3([]byte("n1")), "n2": gmcrypto.SM3([]byte("n2"))}
 	h := &Handler{
-		Site: func(p identity.Peer) (Site, error) { return Site{Roll: want, Starts: uint64(len(p.Node))}, nil },
+		Site: func(p identity.Peer) (Site, error) { return Site{NodeKeys: want, Starts: uint64(len(p.Node))}, nil },
 	}
 	err := exchange(t, h, identity.Peer{Node: "n-7"}, func(c net.Conn) error {
 		got, err := AskSite(t.Context(), c)
-		if !maps.Equal(got.Roll, want) || got.Starts != 3 {
+		if !maps.Equal(got.NodeKeys, want) || got.Starts != 3 {
 			t.Errorf("%v", got)
 		}
 		return err

@@ -93,7 +93,7 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 		return membership.Site{}, err
 	}
 	site, err := membership.AskSite(ctx, conn)
-	m.Auth.Learn(site.Roll)
+	m.Auth.Learn(site.NodeKeys)
 	return site, err
 }
 

@@ -230,7 +230,7 @@ func (t *Tree) siteStateFor(node identity.Peer) (membership.Site, error) {
 		return membership.Site{}, err
 	}
 	starts, err := t.startCount(node)
-	return membership.Site{Roll: nodeKeys, Starts: starts}, err
+	return membership.Site{NodeKeys: nodeKeys, Starts: starts}, err
 }
 
 // startCount returns how many times a node of this site has started, according to this replica.
