@@ -101,7 +101,7 @@ func (m *Mesh) open(h *module.Host) error {
 	)
 	m.registerMetrics()
 	m.Health.Add("state machine", m.checkState)
-	m.Health.Add("lanes", m.checkStreams)
+	m.Health.Add("lanes", m.checkHaltedStreams)
 	return nil
 }
 

@@ -75,7 +75,7 @@ func (m *Mesh) LivePeers() (list []string) {
 	return list
 }
 
-func (m *Mesh) checkStreams(context.Context) (telemetry.State, string) {
+func (m *Mesh) checkHaltedStreams(context.Context) (telemetry.State, string) {
 	if list := m.Halted(); len(list) > 0 {
 		return telemetry.Degraded, strings.Join(list, ", ") +
 			" halted: its records were changed on the way here (fengsui help ledger resume)"
