@@ -68,6 +68,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	}):
 		m.Inventory.Report(datadir.Loss{File: format.RaftDir, Kind: KindLedger, Problem: datadir.Unreadable})
 	}
+	// Only a node that is certain to be alone may rebuild the cluster from its own state, which Reseed does.
 	if others, known := m.otherNodes(); !known || len(others) > 0 {
 		return nil, err
 	}
@@ -124,6 +125,7 @@ func (m *Mesh) refill(ctx context.Context) error {
 // repairStartCount raises a start count that was lost, or restored from an older copy, to the value in this disk's
 // state. With too low a count, the node would stop as an old copy of itself.
 func (m *Mesh) repairStartCount() error {
+	// Repair the count only if this process has found its file damaged.
 	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
 		return l.File == StartsFile && !l.Found.Before(m.Started)
 	}) {

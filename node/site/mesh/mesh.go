@@ -44,6 +44,7 @@ func (m *Mesh) connect() error {
 	}
 	m.Cluster = replica.New(replica.Config{
 		State: m.State, Open: m.openRepaired, Fetch: m.refill,
+		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
@@ -99,6 +100,7 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
 		Logger:       m.Log.With("part", "raft"),
 	}
+	// Divide the log's disk budget: two thirds may accumulate before a snapshot, and one third is kept after it.
 	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
 		cfg.SnapshotBytes = size / 3 * 2
 		cfg.TrailingBytes = size / 3

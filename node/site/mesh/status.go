@@ -100,6 +100,7 @@ func (m *Mesh) checkState(context.Context) (telemetry.State, string) {
 			"they show, and replace the one that is wrong (fengsui node replace)",
 			s.Differing)
 	}
+	// This counts the commands that were applied without their audit entry.
 	if s := m.State.Stats(); s.Untold > 0 {
 		return telemetry.Degraded, fmt.Sprintf(
 			"%d commands stand without their line in the audit: report it with this node's log", s.Untold)
