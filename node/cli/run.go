@@ -239,7 +239,7 @@ node. --show prints all settings, each marked as given or default, without secre
 			if err == nil {
 				err = node.CheckConfig(cfg)
 			}
-			if err == nil && migrate.Due(cfg) {
+			if err == nil && migrate.NeededFor(cfg) {
 				e.Notef("%s has format 1: the next start migrates it\n", cfg.Data)
 			}
 			switch {

@@ -85,8 +85,8 @@ func TestDataOfEarlierReleasesOpens(t *testing.T) {
 			release, name, _ := strings.Cut(fixture, " ")
 			dir := filepath.Join(migratetest.Unpack(t, release, name), name)
 			cfg := earlier(t, dir)
-			if err := node.CheckConfig(cfg); err != nil || migrate.Due(cfg) != (release == "0.1.0") {
-				t.Errorf("config check: %v; a migration is due: %v", err, migrate.Due(cfg))
+			if err := node.CheckConfig(cfg); err != nil || migrate.NeededFor(cfg) != (release == "0.1.0") {
+				t.Errorf("config check: %v; a migration is due: %v", err, migrate.NeededFor(cfg))
 			}
 			n := openEarlier(t, cfg)
 			keepsAlerts(t, n, dir+".alerts.json")

@@ -71,7 +71,7 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 	if err != nil {
 		return dir, nil, nil, err
 	}
-	if migrate.Due(cfg) {
+	if migrate.NeededFor(cfg) {
 		return dir, nil, nil, fmt.Errorf("%s has format 1: start the node once, which migrates it", dir)
 	}
 	pass, err := cfg.Passphrase()

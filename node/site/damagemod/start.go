@@ -81,7 +81,7 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
 				return false
 			} else if bytes.Equal(spare, read("node.key")) {
-				return migrate.Due(cfg)
+				return migrate.NeededFor(cfg)
 			}
 			return canLoadKeys(cfg, cfg.Data)
 		},

@@ -312,8 +312,8 @@ func copySparse(out *os.File, in io.Reader) error {
 	}
 }
 
-// Due reports whether the next start will migrate the data directory. It changes nothing.
-func Due(cfg *config.Config) bool {
+// NeededFor reports whether the next start will migrate the data directory. It changes nothing.
+func NeededFor(cfg *config.Config) bool {
 	pass, err := cfg.Passphrase()
 	return err == nil && Needed(cfg.Data, identity.Site(cfg.Site), pass)
 }

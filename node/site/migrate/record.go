@@ -86,8 +86,8 @@ func parseStored(b []byte) (o oldRecord, err error) {
 
 // decrypt replaces the encrypted payload with its plaintext.
 func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err error) {
-	context := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
-	o.payload, err = s.Open(nil, o.payload, context)
+	aad := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
+	o.payload, err = s.Open(nil, o.payload, aad)
 	return err
 }
 

@@ -25,9 +25,9 @@ import (
 )
 
 const (
-	termFile     = "term" // in oldSpoolDir; holds the last Raft term of format 1
-	spoolContext = "fengsui intake spool v1"
-	retryAfter   = 500 * time.Millisecond
+	termFile   = "term" // in oldSpoolDir; holds the last Raft term of format 1
+	spoolAAD   = "fengsui intake spool v1"
+	retryAfter = 500 * time.Millisecond
 
 	// A batch number must refer to the same records at every attempt, so this must never change.
 	spoolBatchRecords = 256
@@ -174,7 +174,7 @@ func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	tick := time.NewTicker(retryAfter / 5)
 	defer tick.Stop()
 	for {
-		if _, now := s.Applied(); now > term {
+		if _, appliedTerm := s.Applied(); appliedTerm > term {
 			return nil
 		}
 		select {
@@ -244,7 +244,7 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 }
 
 func (d *delivery) open(sealed []byte) (r journal.Record, class wire.Class, err error) {
-	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolContext))
+	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolAAD))
 	if err != nil {
 		return r, 0, err
 	}
