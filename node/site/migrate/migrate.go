@@ -89,6 +89,8 @@ func run(cfg Config, afterStep func(string)) error {
 		return fmt.Errorf("remove an unfinished migration: %w", err)
 	}
 	enrolled := exists(filepath.Join(cfg.Dir, nodeCrtFile))
+	// There is nothing to migrate if the format is current, or if the directory has neither a certificate nor a site
+	// key.
 	if declared == format.Current || !enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile)) {
 		return nil
 	}
@@ -202,6 +204,7 @@ func (m *migration) install() error {
 			return err
 		}
 	}
+	// While the new site key is not installed, the spool directory is still the old one.
 	if exists(filepath.Join(m.work, siteKeyFile)) {
 		if err := m.move(m.Dir, oldDir, spoolDir); err != nil {
 			return err
@@ -312,7 +315,7 @@ func copySparse(out *os.File, in io.Reader) error {
 	}
 }
 
-// NeededFor reports whether the next start will migrate the data directory. It changes nothing.
+// NeededFor is like Needed, for the data directory of a configuration.
 func NeededFor(cfg *config.Config) bool {
 	pass, err := cfg.Passphrase()
 	return err == nil && Needed(cfg.Data, identity.Site(cfg.Site), pass)

@@ -260,6 +260,7 @@ func (d *delivery) flush(ctx context.Context) error {
 	if len(d.batch) == 0 {
 		return nil
 	}
+	// Form encodes the records as one batch. The ledger deduplicates batches by Process and Number.
 	b, err := d.Codec.Form(d.batch)
 	if err != nil {
 		return err

@@ -148,6 +148,7 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 	return stored, nil
 }
 
+// applyAppend stores this site's own records, skipping those whose id is known. at is the command's time.
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
 	for n := r.readUint(2); n > 0; n-- {
@@ -172,6 +173,7 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	return nil
 }
 
+// applyAccept stores the records that a child has sent, if they continue their streams. at is the command's time.
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	r.text() // skip the child that sent them
 	for batches := r.readUint(2); batches > 0 && r.err == nil; batches-- {

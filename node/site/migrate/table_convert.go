@@ -138,6 +138,7 @@ func (c *converter) write(dir string) (err error) {
 	if err := db.Update(func(tx *bbolt.Tx) error { return c.writeMetadata(tx, streams) }); err != nil {
 		return err
 	}
+	// Merge the records of all streams, each from sequence number 1.
 	merged := streamMerger{from: c.records()}
 	for _, stream := range streams {
 		if err := merged.push(stream, 1); err != nil {
@@ -190,6 +191,7 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 // addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
 // because the parent accepts no relayed records without one.
 func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err error) {
+	// Life is the epoch's ID. Here and below, a field named Lane holds a stream.
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
 	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
 	at := int64(0)
@@ -270,6 +272,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		if err != nil {
 			return err
 		}
+		// high is the old stream's last sequence number, and thus its number of records.
 		if found[stream.Lane] != stream.high || converted.Produced() != stream.high ||
 			converted.Delivered() != stream.delivered {
 			return fmt.Errorf(
