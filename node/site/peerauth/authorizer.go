@@ -75,12 +75,12 @@ func (a *Authorizer) isReady() bool {
 func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	isNode := p.Role == identity.RoleNode
 	// The peer is a node of this site (own), a node of a site below, or neither.
-	own, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
+	sameSite, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
-	if p.Lapsed && !own && !forRenewal {
+	if p.Lapsed && !sameSite && !forRenewal {
 		return fmt.Errorf("%s has a certificate that has expired: it may ask for renewal only", p)
 	}
-	if needsReadyNode(k, own, below) && !a.isReady() {
+	if needsReadyNode(k, sameSite, below) && !a.isReady() {
 		return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 	}
 	switch k {
@@ -88,7 +88,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		switch {
 		case below:
 			return a.recordKeyRefusal(p, register.CheckRenewer(a.register, p))
-		case own:
+		case sameSite:
 			return a.admitNode(p)
 		case isNode && !p.Lapsed:
 			return register.CheckAncestor(a.register, a.tree.Document(), a.site, p)
@@ -106,7 +106,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return register.CheckRenewer(a.register, p)
 		}
 	case link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindLogCopy:
-		if own {
+		if sameSite {
 			return a.admitNode(p)
 		}
 	case link.KindHeartbeat, link.KindHealth:
@@ -119,7 +119,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		}
 	case link.KindQuery, link.KindBlob, link.KindObservations:
 		switch {
-		case own:
+		case sameSite:
 			return a.admitNode(p)
 		case below:
 			return register.CheckChild(a.register, p)
@@ -130,12 +130,12 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 
 // needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site (own), a
 // node of a site below, or neither.
-func needsReadyNode(k link.Kind, own, below bool) bool {
+func needsReadyNode(k link.Kind, sameSite, below bool) bool {
 	switch k {
 	case link.KindEnrol, link.KindAgent:
 		return false
 	case link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations:
-		return own || below
+		return sameSite || below
 	}
 	return below
 }
