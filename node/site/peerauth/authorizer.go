@@ -74,9 +74,11 @@ func (a *Authorizer) isReady() bool {
 // Admit returns nil if the peer may open a connection or stream of the given kind.
 func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	isNode := p.Role == identity.RoleNode
-	// The peer is a node of this site (own), a node of a site below, or neither.
+	// The peer is a node of this site (sameSite), a node of a site whose data passes or once passed through this one
+	// (below), or neither.
 	sameSite, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
+	// Lapsed means that the peer's certificate has expired.
 	if p.Lapsed && !sameSite && !forRenewal {
 		return fmt.Errorf("%s has a certificate that has expired: it may ask for renewal only", p)
 	}
@@ -84,6 +86,8 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 	}
 	switch k {
+	// KindLink asks whether the peer may connect at all. In every case, a peer that is not admitted reaches the error
+	// at the end.
 	case link.KindLink:
 		switch {
 		case below:
@@ -128,8 +132,8 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	return fmt.Errorf("%s is not allowed to use %s streams of %s", p, k, a.site)
 }
 
-// needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site (own), a
-// node of a site below, or neither.
+// needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site
+// (sameSite), a node of a site below, or neither.
 func needsReadyNode(k link.Kind, sameSite, below bool) bool {
 	switch k {
 	case link.KindEnrol, link.KindAgent:
