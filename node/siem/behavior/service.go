@@ -114,7 +114,7 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 			reasons = append(reasons, err.Error())
 		}
 		if len(reasons) > 0 {
-			refused[d.Key] = policy.Reasons(reasons)
+			refused[d.Key] = policy.JoinReasons(reasons)
 		}
 	}
 	return func(context.Context) (int, error) {

@@ -191,7 +191,7 @@ type signatureBuilder struct{ *Rules }
 // Build compiles all rule sets together, so a rule that is in two of them counts once. A refused rule causes its policy
 // to be refused.
 func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	if refused := policy.TooMany(docs); len(refused) > 0 {
+	if refused := policy.RefuseExcessRules(docs); len(refused) > 0 {
 		return nil, refused
 	}
 	byName := map[string]policy.Key{}
@@ -305,7 +305,7 @@ func CheckSigma(name string, body []byte) error {
 		return nil
 	}
 	return api.Problemf(api.CodeBadRequest, "fix or remove these rules; `fengsui sigma --rules DIR` checks them",
-		"refused: %s", policy.Reasons(reasons))
+		"refused: %s", policy.JoinReasons(reasons))
 }
 
 // CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the
@@ -320,7 +320,7 @@ func CheckIndicators(name string, body []byte) error {
 	}
 	return api.Problemf(api.CodeBadRequest,
 		"correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s",
-		policy.Reasons(reasons))
+		policy.JoinReasons(reasons))
 }
 
 // Indicators returns the policy builder for indicator lists.
@@ -354,7 +354,7 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 func JoinReasons(reasons map[policy.Key][]string) map[policy.Key]string {
 	out := make(map[policy.Key]string, len(reasons))
 	for k, list := range reasons {
-		out[k] = policy.Reasons(list)
+		out[k] = policy.JoinReasons(list)
 		if strings.TrimSpace(out[k]) == "" {
 			out[k] = "refused without a reason"
 		}

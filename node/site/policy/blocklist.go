@@ -60,7 +60,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 				"addresses", spared)
 		}
 		if len(problems) > 0 {
-			refused[d.Key] = Reasons(problems)
+			refused[d.Key] = JoinReasons(problems)
 			continue
 		}
 		for _, block := range list {
@@ -136,9 +136,9 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 	return list, spared, problems
 }
 
-// BlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical line only
+// ClassifyBlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical line only
 // if it covers one of its protected addresses.
-func BlocklistLine(line string) (entry, canonical bool) {
+func ClassifyBlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
 	text = strings.TrimSpace(text)
 	if text == "" {
@@ -172,8 +172,8 @@ func BlocklistEntry(line string) (p netip.Prefix, site string) {
 	return p.Masked(), site
 }
 
-// Blockable returns an error if a block list would be refused for naming the address.
-func Blockable(address string, protected []netip.Addr) error {
+// CheckBlockable returns an error if a block list would be refused for naming the address.
+func CheckBlockable(address string, protected []netip.Addr) error {
 	if _, problem := parsePrefix(address, protected); problem != "" {
 		return errors.New(problem)
 	}

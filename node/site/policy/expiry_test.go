@@ -109,7 +109,7 @@ func TestNoVersionIsInForceWhileTheFirewallHasLostIt(t *testing.T) {
 		inForce bool
 	}{{nil, true}, {errors.New("the new list is refused"), true}, {ErrNoneInForce, false}, {nil, true}} {
 		failure = step.failure
-		a.Forget(KindBlocklist)
+		a.Invalidate(KindBlocklist)
 		verdicts, err := a.ApplyKind(t.Context(), KindBlocklist, heads)
 		if err != nil || verdicts[0].Applied != (failure == nil) || (verdicts[0].InForce != 0) != step.inForce {
 			t.Errorf("after %v: %+v, %v", failure, verdicts, err)

@@ -114,16 +114,16 @@ type Applier struct {
 	builders map[string]Builder
 	log      *slog.Logger
 
-	mu      sync.Mutex
-	last    map[string]result // by kind
-	forgets int               // number of calls of Forget
+	mu            sync.Mutex
+	last          map[string]result // by kind
+	invalidations int               // number of calls of Invalidate
 }
 
 type result struct {
 	fingerprint string
 	verdicts    []Verdict
 	size        int
-	failed      bool // install failed, or Forget was called: apply again next time
+	mustReapply bool // install failed, or Invalidate was called: apply again next time
 	noneInForce bool // see ErrNoneInForce
 	window      window
 }
@@ -183,9 +183,9 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	newFingerprint := fingerprint(ofKind)
 	a.mu.Lock()
 	res, known := a.last[kind]
-	forgets := a.forgets
+	invalidations := a.invalidations
 	a.mu.Unlock()
-	if known && res.fingerprint == newFingerprint && !res.failed && res.window.contains(a.Now()) {
+	if known && res.fingerprint == newFingerprint && !res.mustReapply && res.window.contains(a.Now()) {
 		return res.verdicts, nil
 	}
 	fresh, err := a.applyKind(ctx, kind, ofKind)
@@ -195,19 +195,19 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	fresh.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fresh.failed = fresh.failed || forgets != a.forgets // Forget was called meanwhile, so the result may be stale
+	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations // Forget was called meanwhile, so the result may be stale
 	a.last[kind] = fresh
 	return fresh.verdicts, nil
 }
 
-// Forget makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they have
+// Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they have
 // not changed.
-func (a *Applier) Forget(kinds ...string) {
+func (a *Applier) Invalidate(kinds ...string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.forgets++
+	a.invalidations++
 	for kind, res := range a.last {
-		res.failed = res.failed || len(kinds) == 0 || slices.Contains(kinds, kind)
+		res.mustReapply = res.mustReapply || len(kinds) == 0 || slices.Contains(kinds, kind)
 		a.last[kind] = res
 	}
 }
@@ -273,7 +273,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 				if res.noneInForce {
 					break
 				}
-				if res.failed {
+				if res.mustReapply {
 					res.verdicts[i].InForce = VerdictOn(before, v.Key).InForce
 				} else if tried := versionIndex[v.Key]; tried < len(heads[i].Versions) {
 					res.verdicts[i].InForce = heads[i].Versions[tried]
@@ -312,7 +312,7 @@ func (a *Applier) install(
 		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
 		return result{
 			verdicts:    verdicts(heads, reasons),
-			failed:      true,
+			mustReapply: true,
 			noneInForce: errors.Is(err, ErrNoneInForce),
 		}, nil
 	}
@@ -376,8 +376,8 @@ func isEntry(line []byte) bool {
 	return len(line) > 0 && line[0] != '#'
 }
 
-// Reasons joins the first refusals of a document into the text of a verdict.
-func Reasons(list []string) string {
+// JoinReasons joins the first refusals of a document into the text of a verdict.
+func JoinReasons(list []string) string {
 	text := strings.Join(list[:min(len(list), reasonsShown)], "; ")
 	if more := len(list) - reasonsShown; more > 0 {
 		text += fmt.Sprintf("; and %d more", more)
@@ -396,9 +396,9 @@ func truncateReason(s string) string {
 	return s[:cut] + "…"
 }
 
-// TooMany refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts lines,
+// RefuseExcessRules refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts lines,
 // because compiling them could take minutes and gigabytes.
-func TooMany(docs []Document) map[Key]string {
+func RefuseExcessRules(docs []Document) map[Key]string {
 	refused := map[Key]string{}
 	counts, all := map[Key]int{}, 0
 	for _, d := range docs {

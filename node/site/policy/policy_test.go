@@ -32,7 +32,7 @@ func (l *lines) Build(docs []Document) (func(context.Context) (int, error), map[
 			set = append(set, line)
 		}
 		if len(problems) > 0 {
-			refused[d.Key] = Reasons(problems)
+			refused[d.Key] = JoinReasons(problems)
 		}
 	}
 	return func(context.Context) (int, error) {
@@ -256,14 +256,14 @@ func TestTooManyRules(t *testing.T) {
 			Body:    []byte("# a comment\n\n" + strings.Repeat("alert ip any any -> any any (sid:1;)\n", rules)),
 		}
 	}
-	got := TooMany([]Document{doc("base", 40_000), doc("flood", 400_000), doc("own", 60_000)})
+	got := RefuseExcessRules([]Document{doc("base", 40_000), doc("flood", 400_000), doc("own", 60_000)})
 	if len(got) != 1 ||
 		got[Key{
 			"440000", KindRuleset, "flood",
 		}] != "400000 rules, 500000 in all documents together: a node takes 100000" {
 		t.Errorf("%v", got)
 	}
-	if got := TooMany([]Document{doc("base", 100_000)}); len(got) != 0 {
+	if got := RefuseExcessRules([]Document{doc("base", 100_000)}); len(got) != 0 {
 		t.Errorf("%v", got)
 	}
 }

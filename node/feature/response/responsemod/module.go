@@ -82,7 +82,7 @@ func (m *Module) open(h *module.Host) error {
 		Alerts:          m.triage.Service.Service,
 		LastAlert:       m.records.Reader.End,
 		Inside:          func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
-		Blockable:       func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
+		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {

@@ -39,7 +39,7 @@ func Format(now func() time.Time) listfile.Format {
 func isCanonical(text []byte) bool {
 	entries := 0
 	for line := range bytes.Lines(text) {
-		entry, ok := policy.BlocklistLine(string(line))
+		entry, ok := policy.ClassifyBlocklistLine(string(line))
 		if entry {
 			entries++
 		}
@@ -96,7 +96,7 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 	}
 	entries, others := 0, 0
 	for _, line := range listfile.Lines(text) {
-		if entry, ok := policy.BlocklistLine(line); !ok {
+		if entry, ok := policy.ClassifyBlocklistLine(line); !ok {
 			others++
 		} else if entry {
 			entries++
@@ -124,7 +124,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
 			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || targetWords.MatchString(line)
 		}
-		if entry, ok := policy.BlocklistLine(line); ok {
+		if entry, ok := policy.ClassifyBlocklistLine(line); ok {
 			if entry {
 				l.CountRow()
 				l.countEntry()
@@ -213,7 +213,7 @@ func (l *listBuilder) add(place string, line parsedLine, remark string) {
 	}
 	for _, p := range line.prefixes {
 		text := entryText(p)
-		switch err := policy.Blockable(text, nil); {
+		switch err := policy.CheckBlockable(text, nil); {
 		case err != nil:
 			l.AddError(place, "%v", err)
 		case l.seen[p]:

@@ -95,7 +95,7 @@ func (e *Editor) SkipRefused(
 
 // skipSignatures comments the refused rules out.
 func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
-	if refused := policy.TooMany([]policy.Document{{Key: key, Body: body}}); len(refused) > 0 {
+	if refused := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(refused) > 0 {
 		return nil, api.Problemf(api.CodeBadRequest, "", "%s", refused[key])
 	}
 	docs, err := e.inForce(ctx, policy.KindRuleset)

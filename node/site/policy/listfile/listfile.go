@@ -90,11 +90,11 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	}
 	switch {
 	case r.Stopped():
-		return result, errors.New(policy.Reasons(r.errs[:reasonsMax]) + "; and many more")
+		return result, errors.New(policy.JoinReasons(r.errs[:reasonsMax]) + "; and many more")
 	case len(r.errs) > 0:
-		return result, errors.New(policy.Reasons(r.errs))
+		return result, errors.New(policy.JoinReasons(r.errs))
 	case r.account.Entries == 0 && r.account.Skipped > 0:
-		return result, errors.New("no entry was read: " + policy.Reasons(r.account.Notes))
+		return result, errors.New("no entry was read: " + policy.JoinReasons(r.account.Notes))
 	}
 	result.Body = body
 	return result, nil

@@ -105,7 +105,7 @@ func (c wakeChannels) signalAll() {
 
 // Rebuild applies the policies of the given kinds again. Call it when a setting that they are built with has changed.
 func (mgr *Manager) Rebuild(kinds ...string) {
-	mgr.cfg.Applier.Forget(kinds...)
+	mgr.cfg.Applier.Invalidate(kinds...)
 	mgr.wakes.signalAll()
 }
 

@@ -91,7 +91,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 	case AskCheck:
 		r.Check, err = mgr.check(ctx, key, q)
 	case AskRepair:
-		mgr.cfg.Applier.Forget()
+		mgr.cfg.Applier.Invalidate()
 		mgr.repairs.signalAll()
 	default:
 		err = wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", q.Ask)

@@ -302,7 +302,7 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 			for _, problem := range problems {
 				reasons = append(reasons, problem.Error())
 			}
-			return nil, fmt.Errorf("%s: %s", p.fullName(), policy.Reasons(reasons))
+			return nil, fmt.Errorf("%s: %s", p.fullName(), policy.JoinReasons(reasons))
 		}
 		changes = append(changes, parsed...)
 	}

@@ -146,7 +146,7 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 			}
 		}
 	}
-	return policy.Blockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
+	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
 // owner returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
