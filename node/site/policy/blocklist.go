@@ -136,8 +136,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 	return list, spared, problems
 }
 
-// ClassifyBlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical line only
-// if it covers one of its protected addresses.
+// ClassifyBlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical
+// line only if it covers one of its protected addresses.
 func ClassifyBlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
 	text = strings.TrimSpace(text)
@@ -180,6 +180,7 @@ func CheckBlockable(address string, protected []netip.Addr) error {
 	return nil
 }
 
+// parsePrefix parses an address or a prefix. The string is the reason why it must not be blocked, or "".
 func parsePrefix(text string, protected []netip.Addr) (netip.Prefix, string) {
 	var p netip.Prefix
 	if a, err := netip.ParseAddr(text); err == nil {

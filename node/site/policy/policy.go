@@ -123,9 +123,10 @@ type result struct {
 	fingerprint string
 	verdicts    []Verdict
 	size        int
-	mustReapply bool // install failed, or Invalidate was called: apply again next time
+	mustReapply bool // install failed, or Invalidate was called
 	noneInForce bool // see ErrNoneInForce
-	window      window
+	// window is the period in which the result stays valid, given the expiry times of the documents' lines.
+	window window
 }
 
 // Summary describes the documents in force.
@@ -195,13 +196,13 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	fresh.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations // Forget was called meanwhile, so the result may be stale
+	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations // Invalidate was called meanwhile, so the result may be stale
 	a.last[kind] = fresh
 	return fresh.verdicts, nil
 }
 
-// Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they have
-// not changed.
+// Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they
+// have not changed.
 func (a *Applier) Invalidate(kinds ...string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -396,8 +397,8 @@ func truncateReason(s string) string {
 	return s[:cut] + "…"
 }
 
-// RefuseExcessRules refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts lines,
-// because compiling them could take minutes and gigabytes.
+// RefuseExcessRules refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts
+// lines, because compiling them could take minutes and gigabytes.
 func RefuseExcessRules(docs []Document) map[Key]string {
 	refused := map[Key]string{}
 	counts, all := map[Key]int{}, 0

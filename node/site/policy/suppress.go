@@ -63,6 +63,7 @@ func (s Suppression) String() string {
 	return strings.Join(words, " ")
 }
 
+// parseSuppression parses a line of name=value pairs, whose values may be quoted. A # begins a comment.
 func parseSuppression(line string) (s Suppression, err error) {
 	var until string
 	known := s.settings(&until)
