@@ -17,6 +17,7 @@ const (
 )
 
 var (
+	// These patterns match what may follow an address: the dash of a range, a mask, a prefix length and a port.
 	dashAhead = regexp.MustCompile(`^ *(?:-{1,2}|~|〜|—+|–|－|至|到|to ) *`)
 	maskAhead = regexp.MustCompile(`^(?i)(?: */ *| +| *(?:netmask|mask|子网掩码|掩码) *:? *)((?:255|0)\.\d+\.\d+\.\d+)`)
 	bitsAhead = regexp.MustCompile(`^ */ *(\d{1,3})`)

@@ -59,6 +59,8 @@ type listBuilder struct {
 	full bool
 }
 
+// convertFile converts one file, either line by line or as a table. s.Text is nil for a spreadsheet, and l.Columns
+// holds the user's column mappings.
 func (l *listBuilder) convertFile(s listfile.Source) {
 	if !l.withinLimits(s.Text) {
 		return
@@ -147,6 +149,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		switch {
 		case err != nil:
 			l.AddError(place, "%v", err)
+		// The line has no address. If it is short, has several words and precedes all pairs, it may be a table's
+		// heading.
 		case e.count == 0:
 			pairs.looksTabular = pairs.looksTabular ||
 				pairs.pairLines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
@@ -257,4 +261,5 @@ func (p *pairDetector) add(number int, line string, l parsedLine) {
 	p.lastSecond = b
 }
 
+// ambiguous reports whether the text looks like a table, and most of its entries are pairs of addresses.
 func (p *pairDetector) ambiguous() bool { return p.looksTabular && p.pairLines > p.otherLines }

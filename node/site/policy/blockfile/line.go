@@ -198,6 +198,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	switch isNumber := strings.Trim(word, "0123456789") == ""; {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
+	// Refuse a word that looks like a malformed address or, before the first address, like a host name.
 	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0),
 		l.count == 0 && nameLike.MatchString(word):
 		return "", notAddressError(word)

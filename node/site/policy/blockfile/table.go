@@ -123,6 +123,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 	for row := range rows {
 		place := row.Place()
 		field := blockedField(row)
+		// A non-empty row with no address anywhere is treated as a title.
 		if title := strings.Join(row.Cells,
 			""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
 			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
@@ -302,6 +303,7 @@ func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	mask := listfile.Cell(row, "mask")
 	last := normalizeLine(listfile.Cell(row, "last"))
 	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
+	// Without an address, or without a mask or last address, there is nothing to combine.
 	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
