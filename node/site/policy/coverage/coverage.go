@@ -171,6 +171,7 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 	return out
 }
 
+// mostAffected keeps the entriesMax entries that cover the most assets.
 func mostAffected(list []api.CoveredEntry) []api.CoveredEntry {
 	slices.SortStableFunc(list, func(a, b api.CoveredEntry) int { return b.AssetCount - a.AssetCount })
 	return list[:min(len(list), entriesMax)]
