@@ -33,6 +33,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 			"another dry run is in progress on this node")
 	}
 	defer ru.running.Unlock()
+	// Refusal returns the draft's first error, or nil if it has none.
 	if err := ru.Refusal(r.Text); err != nil {
 		return out, err
 	}
@@ -65,6 +66,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if err := pipeline.New(cfg, inspectors, nil).Run(ctx, src); err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
+	// Cut means that the result is truncated, here by the time limit.
 	out = api.Trial{Packets: src.Counters().Frames, Cut: ctx.Err() != nil, Hits: []api.TrialHit{}}
 	profiler.EachCost(func(_ *signature.Meta, c signature.Cost) {
 		out.Checks = out.Checks + c.Checks
@@ -123,7 +125,8 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 		})
 		if i < 0 {
 			for _, s := range a.Steps {
-				// the longest match is the most informative
+				// Keep the longest match, which is the most informative. Mark is the matched range of Data, and Lead
+				// and Trail are the bytes before and after it.
 				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) {
 					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]),
 						printable(s.Data[to:])
