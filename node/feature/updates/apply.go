@@ -86,7 +86,7 @@ func countEntries(kind string, body []byte) (n int, err error) {
 		})
 		return n, err
 	}
-	return edit.Entries(kind, body), nil
+	return edit.CountEntries(kind, body), nil
 }
 
 func (s *Service) apply(ctx context.Context, u *update) error {
@@ -103,7 +103,7 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 		if err != nil {
 			return err
 		}
-		u.result.Entries = edit.Entries(u.Kind, body)
+		u.result.Entries = edit.CountEntries(u.Kind, body)
 		// Refuse the update if fewer than half of its rules are left.
 		if u.result.Skipped != nil && 2*u.result.Entries < entries {
 			return failf(failRefused, "more than half of its %d rules are refused, such as %s", entries,

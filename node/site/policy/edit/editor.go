@@ -66,9 +66,9 @@ func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	return list[0].GetHeader(), text, err
 }
 
-// Guard refuses a request that would remove half or more of a document's entries, unless it confirms that. Usually the
+// CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that. Usually the
 // file was truncated, or is the wrong one.
-func (e *Editor) Guard(r api.PolicyRequest) error {
+func (e *Editor) CheckShrink(r api.PolicyRequest) error {
 	if r.Shrink || r.Empty && policy.Empty(r.Body) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out.Covers, err = e.covers(r.Kind, text)
 	if err == nil {
-		err = e.markHeld(ctx, r, text, out.Changes)
+		err = e.markCoveredElsewhere(ctx, r, text, out.Changes)
 	}
 	return out, cmp.Or(err, ctx.Err())
 }
@@ -226,7 +226,7 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 	if err != nil {
 		return none, err
 	}
-	if err := e.Guard(api.PolicyRequest{Kind: kind, Name: name, Body: body, Shrink: r.Shrink}); err != nil {
+	if err := e.CheckShrink(api.PolicyRequest{Kind: kind, Name: name, Body: body, Shrink: r.Shrink}); err != nil {
 		return none, err
 	}
 	return e.Rollouts.Restore(ctx, d, older)

@@ -97,10 +97,10 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 	return found
 }
 
-// markHeld marks the changes that have no effect at some sites, because another list there covers the same entry. It
+// markCoveredElsewhere marks the changes that have no effect at some sites, because another list there covers the same entry. It
 // considers the lists of this site and of the sites above. It sets HeldBy to the covering lists, and HeldAt to the
 // affected sites, or to nil if all sites are affected.
-func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
+func (e *Editor) markCoveredElsewhere(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}

@@ -52,8 +52,8 @@ func (e *Editor) CheckBody(r api.PolicyRequest) string {
 	return ""
 }
 
-// Entries counts the rules or other entries of a body.
-func Entries(kind string, body []byte) int {
+// CountEntries counts the rules or other entries of a body.
+func CountEntries(kind string, body []byte) int {
 	text, _ := policy.Text(body) // see Editor.text
 	return countEntries(kind, text)
 }

@@ -231,7 +231,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 			return api.Policy{}, err
 		}
 	}
-	if err := m.Editor.Guard(r); err != nil {
+	if err := m.Editor.CheckShrink(r); err != nil {
 		return api.Policy{}, err
 	}
 	issued, err := m.rollouts.Issue(ctx, r)
