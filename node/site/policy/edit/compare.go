@@ -36,6 +36,8 @@ func lines(kind, text string) iter.Seq[line] {
 			number++
 			l.end = l.end + len(raw)
 			l.text = strings.TrimRight(raw, " \t\r\n")
+			// A backslash continues the line unless it ends the document, or ends a comment that is not itself a
+			// continuation.
 			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) &&
 				(parts != nil || l.isEntry()) {
 				parts = append(parts, head)
@@ -151,6 +153,8 @@ func compare(kind, before, after string) api.PolicyChanges {
 func title(kind, text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	comment, ok := strings.CutPrefix(first, "#")
+	// Scenarios and business descriptions are bundled like Sigma rules. A file name or a commented-out rule is not a
+	// title either.
 	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness ||
 		strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
 		return ""

@@ -66,8 +66,8 @@ func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	return list[0].GetHeader(), text, err
 }
 
-// CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that. Usually the
-// file was truncated, or is the wrong one.
+// CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that.
+// Usually the file was truncated, or is the wrong one.
 func (e *Editor) CheckShrink(r api.PolicyRequest) error {
 	if r.Shrink || r.Empty && policy.Empty(r.Body) {
 		return nil
@@ -96,13 +96,15 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
-	// Leaves lists the sites that would lose the document; the check and issuing report errors in the request's terms
+	// List the sites that would lose the document. An error in the request's terms (its roll-out conditions) is ignored
+	// here, because checking and issuing report it.
 	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
 	out.Covers, err = e.covers(r.Kind, text)
 	if err == nil {
+		// Mark the changes that have no effect, because another list covers the same entry.
 		err = e.markCoveredElsewhere(ctx, r, text, out.Changes)
 	}
 	return out, cmp.Or(err, ctx.Err())
@@ -210,6 +212,7 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 	if r.To == 0 && issue.Unfinished(newest, d.Progress) {
 		return e.Rollouts.Restore(ctx, d, d.Version(issue.TermsOf(newest).Base))
 	}
+	// If no version was named, take the newest one that differs and whose roll-out was finished.
 	for _, v := range d.Versions {
 		if r.To == 0 && older == nil && differ(v.GetHeader(), newest) && !issue.Unfinished(v.GetHeader(), d.Progress) {
 			older = v

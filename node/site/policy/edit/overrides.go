@@ -37,6 +37,7 @@ func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lin
 		}
 		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
 		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
+			// This moves mandatory policies after all others, and reverses their order.
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}
 	}
@@ -235,8 +236,9 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		Targets:  d.GetTargets(),
 		Terms:    rollout.PolicyOf(d).Terms,
 		Replaces: d.GetVersion(),
-		Shrink:   true,
-		Empty:    true,
+		// Shrink and Empty confirm that the list may lose half or all of its entries.
+		Shrink: true,
+		Empty:  true,
 	})
 	if err != nil {
 		return out, err
@@ -294,6 +296,7 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 	}
 	var matchers []func(override.Change) bool
 	for _, what := range remove {
+		// Naming returns a predicate for the overrides that the text refers to.
 		matchers = append(matchers, override.MatcherFor(what))
 	}
 	var b strings.Builder

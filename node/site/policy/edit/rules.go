@@ -59,6 +59,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
 			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
+			// An override decides whether the rule is on. Without one, a commented-out rule is off.
 			r.Off = overridden && !effect.On || !overridden && !l.isEntry()
 			if !r.Off {
 				out.Total++
@@ -149,8 +150,9 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 		Targets:  d.GetTargets(),
 		Body:     []byte(set),
 		Replaces: r.Replaces,
-		Shrink:   true,
-		Empty:    true,
+		// Shrink and Empty confirm that the set may lose half or all of its entries.
+		Shrink: true,
+		Empty:  true,
 		// Force, below, is set when a rule is switched off, so that a set with two bad rules can be fixed one rule at a
 		// time.
 		Terms: rollout.PolicyOf(d).Terms,
