@@ -21,7 +21,7 @@ func imported(t testing.TB, texts ...string) (string, error) {
 		return "", err
 	}
 	d, err := readDocument(got.Body)
-	if err != nil && got.Account != nil {
+	if err != nil && got.Report != nil {
 		t.Fatalf("%q became %q: %v", texts, got.Body, err)
 	}
 	var list []string

@@ -39,7 +39,7 @@ func blocked(t testing.TB, body []byte) string {
 
 func TestCanonicalTextKeepsItsBytes(t *testing.T) {
 	const text = "# 标题\n\n  45.33.10.7   # 受害 59.41.1.7\n45.33.10.7\n2001:DB8::/32\n45.33.10.9 at 440106"
-	if got, err := read(text, nil); err != nil || string(got.Body) != text || got.Account != nil {
+	if got, err := read(text, nil); err != nil || string(got.Body) != text || got.Report != nil {
 		t.Errorf("%q, %v", got.Body, err)
 	}
 }
@@ -224,7 +224,7 @@ func TestAccount(t *testing.T) {
 	if err != nil || string(got.Body) != "45.33.10.4/30 # 扫描 器\n" {
 		t.Fatalf("%q, %v", got.Body, err)
 	}
-	if a := got.Account; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 ||
+	if a := got.Report; a.Rows != 3 || a.Entries != 1 || a.Skipped != 2 ||
 		a.Notes[1] != "line 3: skipped: 45.33.10.4/30 is listed already" {
 		t.Errorf("%+v", a)
 	}

@@ -103,7 +103,7 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 		return out, err
 	}
 	read, err := format.Read(files, r.Columns)
-	out.Account = read.Account
+	out.Account = read.Report
 	out.Table = read.Table
 	switch isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):

@@ -48,9 +48,9 @@ type Source struct {
 
 // Result is a converted body, with a report of the conversion.
 type Result struct {
-	Body    []byte
-	Account *api.PolicyAccount // nil for canonical text
-	Table   *table.Summary     // of the first file that is a table
+	Body   []byte
+	Report *api.PolicyAccount // nil for canonical text
+	Table  *table.Summary     // of the first file that is a table
 }
 
 // Reading is a conversion in progress.
@@ -60,7 +60,7 @@ type Reading struct {
 
 	files   []Source
 	current string // name of the current file, which prefixes messages if there are several
-	account api.PolicyAccount
+	report  api.PolicyAccount
 	summary *table.Summary
 	guessed *table.Summary // the likeliest headings of a file without known ones
 	errs    []string
@@ -84,7 +84,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 		r.files = append(r.files, s)
 	}
 	body := f.Convert(r)
-	result := Result{Account: &r.account, Table: r.summary}
+	result := Result{Report: &r.report, Table: r.summary}
 	if r.summary == nil && len(r.errs) > 0 {
 		result.Table = r.guessed
 	}
@@ -93,8 +93,8 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 		return result, errors.New(policy.JoinReasons(r.errs[:reasonsMax]) + "; and many more")
 	case len(r.errs) > 0:
 		return result, errors.New(policy.JoinReasons(r.errs))
-	case r.account.Entries == 0 && r.account.Skipped > 0:
-		return result, errors.New("no entry was read: " + policy.JoinReasons(r.account.Notes))
+	case r.report.Entries == 0 && r.report.Skipped > 0:
+		return result, errors.New("no entry was read: " + policy.JoinReasons(r.report.Notes))
 	}
 	result.Body = body
 	return result, nil
@@ -170,7 +170,7 @@ func (r *Reading) ValidRows(t *table.Table) func(yield func(table.Row) bool) {
 	}
 	return func(yield func(table.Row) bool) {
 		for _, row := range t.Rows {
-			r.account.Rows++
+			r.report.Rows++
 			if row.Fault != "" {
 				r.AddError(row.Place(), "%s", row.Fault)
 			} else if r.Stopped() || !yield(row) {
@@ -215,26 +215,26 @@ func Remark(text string) string {
 }
 
 // CountRow counts a line that was read.
-func (r *Reading) CountRow() { r.account.Rows++ }
+func (r *Reading) CountRow() { r.report.Rows++ }
 
 // CountEntry counts an entry of the body, and returns the total.
 func (r *Reading) CountEntry() int {
-	r.account.Entries++
-	return r.account.Entries
+	r.report.Entries++
+	return r.report.Entries
 }
 
 // Skip counts an item that is left out, and notes the reason.
 func (r *Reading) Skip(place, format string, args ...any) {
-	r.account.Skipped++
+	r.report.Skipped++
 	r.Note(place, "skipped: "+format, args...)
 }
 
 // Note adds a remark on how an item was interpreted.
 func (r *Reading) Note(place, format string, args ...any) {
-	if len(r.account.Notes) < notesMax {
-		r.account.Notes = append(r.account.Notes, r.formatMessage(place, format, args))
+	if len(r.report.Notes) < notesMax {
+		r.report.Notes = append(r.report.Notes, r.formatMessage(place, format, args))
 	} else {
-		r.account.MoreNotes++
+		r.report.MoreNotes++
 	}
 }
 
