@@ -153,6 +153,7 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	if sheets > 1 {
 		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
 	}
+	// Whole is false if a sheet with rows was left out.
 	if !summary.Whole() {
 		r.Skip("", "a hidden sheet")
 	}
