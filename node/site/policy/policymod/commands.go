@@ -167,20 +167,20 @@ func issueWithShrinkPrompt(
 }
 
 // printConversionSummary prints how a table or a free-form list was converted to policy entries.
-func printConversionSummary(e command.Env, a *api.PolicyAccount, t *table.Summary) {
-	if a == nil {
+func printConversionSummary(e command.Env, report *api.PolicyAccount, tableSummary *table.Summary) {
+	if report == nil {
 		return
 	}
-	e.Notef("rows read: %d; entries: %d; skipped: %d\n", a.Rows, a.Entries, a.Skipped)
-	notes := a.Notes
-	if t != nil {
-		notes = slices.Concat(t.Notes(), notes)
+	e.Notef("rows read: %d; entries: %d; skipped: %d\n", report.Rows, report.Entries, report.Skipped)
+	notes := report.Notes
+	if tableSummary != nil {
+		notes = slices.Concat(tableSummary.Notes(), notes)
 	}
 	for _, note := range notes {
 		fmt.Fprintln(e.Stderr, " ", terminal.Clean(e.Message(note)))
 	}
-	if a.MoreNotes > 0 {
-		e.Notef("  and %d more\n", a.MoreNotes)
+	if report.MoreNotes > 0 {
+		e.Notef("  and %d more\n", report.MoreNotes)
 	}
 }
 

@@ -229,15 +229,15 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 		Help:    help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			var r api.PolicyAct
+			var request api.PolicyAct
 			switch verb {
 			case "hold":
-				f.StringVar(&r.Why, "why", "", "the reason")
+				f.StringVar(&request.Why, "why", "", "the reason")
 				f.Alias("reason", "why")
-				f.Uint64Var(&r.Version, "version", 0, "the version to stay on")
+				f.Uint64Var(&request.Version, "version", 0, "the version to stay on")
 				fallthrough
 			case "release":
-				f.StringVar(&r.Issuer, "issuer", "", "site that issued it, where several have one of that name")
+				f.StringVar(&request.Issuer, "issuer", "", "site that issued it, where several have one of that name")
 			}
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
@@ -249,7 +249,7 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 					return err
 				}
 			}
-			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], r)
+			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], request)
 			switch {
 			case err != nil:
 				return err
