@@ -353,6 +353,7 @@ func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.
 	merged := catalog.New()
 	for _, name := range names {
 		if err := command.WithInput(ctx, e, name, func(r io.Reader) error {
+			// losses describes the entries that could not be read.
 			losses, err := merged.Read(r)
 			if len(losses) > 0 {
 				e.Notef("%s:\n%s", name, command.LossLines(losses))

@@ -97,6 +97,7 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 	})
 }
 
+// overrideEffect describes how many rules an override matches, and how many it could not fully apply to.
 func overrideEffect(f *command.Flags, o api.RuleOverride) string {
 	effect := f.Sprintf("%d rules", o.Matched)
 	switch o.Matched {

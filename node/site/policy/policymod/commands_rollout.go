@@ -95,6 +95,7 @@ func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	return plan
 }
 
+// timeFlagParser returns a flag parser that accepts an RFC 3339 time or a duration from now.
 func timeFlagParser(into *time.Time) func(string) error {
 	return func(s string) error {
 		if d, err := time.ParseDuration(s); err == nil {
@@ -221,6 +222,7 @@ func policyReleaseCommand() command.Command {
 		"The newest version comes into force.")
 }
 
+// policyActionCommand returns the command `policy VERB KIND NAME`, which performs one action on a policy.
 func policyActionCommand(verb, pastTense, summary, help string) command.Command {
 	return command.Command{
 		Name:    "policy " + verb,

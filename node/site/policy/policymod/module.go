@@ -127,6 +127,7 @@ func (m *Module) ready() error {
 		Clock:     m.Clock,
 		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
+	// Answer other sites' queries about this node's policies, and pass the remaining queries to the previous searcher.
 	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}
 	m.Editor = &edit.Editor{
 		Rollouts: m.rollouts,
@@ -139,6 +140,7 @@ func (m *Module) ready() error {
 		Coverage: m.Coverage,
 	}
 	m.rollouts.Reconciler = m.Reconciler
+	// Why gives the reason for each service's position in the start and stop order.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
