@@ -117,7 +117,7 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 
 // dryRun replays the same recent traffic against the policies in force and against the draft.
 func (mgr *Manager) dryRun(
-	ctx context.Context, key issue.Key, before []policy.Document, draft Runner,
+	ctx context.Context, key issue.Key, inForce []policy.Document, draft Runner,
 ) (*api.DryRun, error) {
 	traffic := mgr.cfg.Traffic()
 	if key.Issuer != mgr.cfg.Site {
@@ -128,7 +128,7 @@ func (mgr *Manager) dryRun(
 		return out, nil
 	}
 	current := mgr.cfg.NewRunner(key.Kind)
-	if install, refused := current.Builder.Build(before); len(refused) == 0 {
+	if install, refused := current.Builder.Build(inForce); len(refused) == 0 {
 		if _, err := install(ctx); err != nil {
 			return nil, err
 		}

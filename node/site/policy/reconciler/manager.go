@@ -57,9 +57,9 @@ type Manager struct {
 	// satisfied holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
 	// decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each other
 	// in and out of force forever.
-	satisfied map[issue.Key]uint64
-	marks     map[issue.Key]versionMark
-	started   Counters
+	satisfied       map[issue.Key]uint64
+	marks           map[issue.Key]versionMark
+	countersAtStart Counters
 }
 
 // New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
@@ -116,7 +116,7 @@ func (mgr *Manager) Run(ctx context.Context) error {
 	loops := task.Group{Stop: cancel}
 	defer loops.Wait()
 	defer cancel()
-	mgr.started = mgr.cfg.Counters()
+	mgr.countersAtStart = mgr.cfg.Counters()
 	for _, kind := range policy.Kinds() {
 		loops.Go(func() { mgr.reconcileLoop(ctx, kind) })
 	}
@@ -136,20 +136,20 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		changed := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		treeChanged := mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
-		var later <-chan time.Time
+		var recheck <-chan time.Time
 		wait := clockCheckInterval
 		for _, o := range outcomes {
 			if !o.Next.IsZero() {
 				wait = min(wait, o.Next.Sub(mgr.cfg.Clock.Now()))
-				later = time.After(wait)
+				recheck = time.After(wait)
 			}
 		}
 		if next, timed := mgr.cfg.Applier.NextExpiry(kind); timed {
-			later = time.After(min(wait, next))
+			recheck = time.After(min(wait, next))
 		}
 		if err := mgr.report(ctx, reported, outcomes); err != nil && ctx.Err() == nil {
 			mgr.cfg.Logger.Info("document statuses could not be written to the ledger yet", "kind", kind, "error", err)
-			later = time.After(reportRetryDelay)
+			recheck = time.After(reportRetryDelay)
 		}
 		select {
 		case <-ctx.Done():
@@ -158,7 +158,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		case <-mgr.wakes[kind]:
 		case <-mgr.repairs[kind]:
 			clear(reported) // the stored report itself may be wrong
-		case <-later:
+		case <-recheck:
 		}
 	}
 }

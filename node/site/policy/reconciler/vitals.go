@@ -55,7 +55,7 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	m, known := mgr.marks[o.Key]
 	mgr.mu.Unlock()
 	if !known {
-		m = versionMark{mgr.started, last.InForce, last.Usual}
+		m = versionMark{mgr.countersAtStart, last.InForce, last.Usual}
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
