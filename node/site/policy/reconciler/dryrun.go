@@ -123,6 +123,7 @@ func (mgr *Manager) dryRun(
 	if key.Issuer != mgr.cfg.Site {
 		traffic = mgr.cfg.Mask(traffic)
 	}
+	// Kept is the number of packets in the sample, and Seen the number that the node observed.
 	out := &api.DryRun{Packets: traffic.Kept}
 	if traffic.Kept == 0 {
 		return out, nil

@@ -48,8 +48,9 @@ type Config struct {
 
 // Manager keeps a site's policies in force on one node.
 type Manager struct {
-	cfg     Config
-	wakes   wakeChannels
+	cfg   Config
+	wakes wakeChannels
+	// repairs also makes a loop read its stored reports again.
 	repairs wakeChannels
 	jobs    chan func() // checks of drafts, run one at a time
 
@@ -57,7 +58,8 @@ type Manager struct {
 	// satisfied holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
 	// decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each other
 	// in and out of force forever.
-	satisfied       map[issue.Key]uint64
+	satisfied map[issue.Key]uint64
+	// marks records, for each policy, the last change of the version in force.
 	marks           map[issue.Key]versionMark
 	countersAtStart Counters
 }
@@ -194,6 +196,7 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 		}
 		s.State = cmp.Or(s.State, wire.StateApplied)
 		list = append(list, outcome{s, v.InForce})
+		// Raise the version to the one in force, but never above the version that the verdict is about.
 		if satisfied := min(max(mgr.satisfied[s.Key], v.InForce), v.Version); satisfied != mgr.satisfied[s.Key] {
 			mgr.satisfied[s.Key] = satisfied
 			mgr.wakes.signalAll()
@@ -211,6 +214,7 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 		Site: mgr.cfg.Site,
 		Tree: mgr.cfg.Tree,
 		Now:  mgr.cfg.Clock.Now(),
+		// Runs returns the version of a policy that counts as in force for the policies that depend on it.
 		Runs: func(key issue.Key) uint64 {
 			mgr.mu.Lock()
 			defer mgr.mu.Unlock()
@@ -278,6 +282,7 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 			InForce: o.inForce,
 			At:      time.Now().Round(0),
 		}
+		// Usual holds the node's baseline rates from before a roll-out.
 		r.Usual = mgr.markVersion(ctx, o, last)
 		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
 			continue

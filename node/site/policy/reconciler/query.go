@@ -47,7 +47,8 @@ type Running struct {
 	Document string `json:"document"`
 	Version  uint64 `json:"version"`
 	Digest   []byte `json:"digest"`
-	Fault    string `json:"fault,omitempty"`
+	// Fault is the reason why policies of this kind have no effect on the node, or "".
+	Fault string `json:"fault,omitempty"`
 }
 
 // Searcher answers queries about this node's policies, and passes all other queries to Next.
@@ -150,6 +151,7 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
 			out.State = "refuses"
 			out.Reason = fault
+			// A hold pins this site to an earlier version, so the draft would not come into force.
 		} else if out.Reason == "" && d.Hold != nil {
 			out.State = "holds"
 			out.Reason = d.Hold.Why
