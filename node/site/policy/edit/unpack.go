@@ -30,9 +30,9 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 // Refusal returns the reason why a request would not be signed. It returns "" if it would be, or if its sender only has
 // to confirm that the document shrinks.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
-	err := e.Rollouts.Editable(r.Kind, r.Name)
+	err := e.Rollouts.CheckEditable(r.Kind, r.Name)
 	if err == nil && !r.Force {
-		err = e.Rollouts.Vet(ctx, r)
+		err = e.Rollouts.CheckLocally(ctx, r)
 	}
 	if p := new(api.Problem); errors.As(err, &p) {
 		return p.Message, nil

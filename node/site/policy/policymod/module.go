@@ -283,7 +283,7 @@ func (m *Module) newRolloutService() *rollout.Service {
 		Blobs:         m.tree.Blobs,
 		Topology:      m.tree.Topology,
 		Departed:      m.tree.Departed,
-		Editable:      m.checkEditable,
+		CheckEditable: m.checkEditable,
 		Committed:     m.FinishProposal,
 		IsLeader:      m.Cluster.IsLeader,
 		LeaderChanged: m.Cluster.LeaderWatch,

@@ -40,18 +40,18 @@ func (svc *Service) Run(ctx context.Context) error {
 	for {
 		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		elected := svc.LeaderChanged()
-		var again <-chan time.Time
+		var nextPoll <-chan time.Time
 		if !svc.IsLeader() {
 			clear(c.unhealthySince)
 		} else if waits := c.stepAll(ctx); len(waits) > 0 {
-			again = time.After(slices.Min(waits))
+			nextPoll = time.After(slices.Min(waits))
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
 		case <-elected:
-		case <-again:
+		case <-nextPoll:
 		}
 	}
 }

@@ -30,7 +30,7 @@ func tiers() []string { return []string{"province", "city", "county"} }
 func (svc *Service) buildDraft(
 	ctx context.Context, r api.PolicyRequest,
 ) (draft issue.Draft, sites []api.TopologySite, err error) {
-	if err := svc.Editable(r.Kind, r.Name); err != nil {
+	if err := svc.CheckEditable(r.Kind, r.Name); err != nil {
 		return draft, nil, err
 	}
 	draft = issue.Draft{Kind: r.Kind, Name: r.Name, Body: r.Body, Replaces: r.Replaces}
@@ -147,23 +147,23 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		}
 		t.Sites = distinct(append(t.Sites, labels[label]...))
 	}
-	now := time.Now()
-	if horizon := now.AddDate(maxYearsAhead, 0, 0); terms.From.After(horizon) || terms.Until.After(horizon) {
+	validFrom := time.Now()
+	if horizon := validFrom.AddDate(maxYearsAhead, 0, 0); terms.From.After(horizon) || terms.Until.After(horizon) {
 		return nil, badRequestf("its validity is more than %d years ahead", maxYearsAhead)
 	}
-	if terms.From.After(now) {
-		now = terms.From
+	if terms.From.After(validFrom) {
+		validFrom = terms.From
 		t.NotBefore = terms.From.UnixNano()
 	}
 	if !terms.Until.IsZero() {
 		t.NotAfter = terms.Until.UnixNano()
-		if !terms.Until.After(now) {
+		if !terms.Until.After(validFrom) {
 			return nil, badRequestf("it would expire at %s, before it is in force", beijing.Stamp(terms.Until))
 		}
 	}
 	for _, need := range terms.Needs {
 		kind, name, _ := strings.Cut(need, "/")
-		if err := svc.Editable(kind, name); err != nil {
+		if err := svc.CheckEditable(kind, name); err != nil {
 			return nil, badRequestf("it needs %q, which is no KIND/NAME of a policy", need)
 		}
 		other, err := svc.OwnPolicy(kind, name, 0)

@@ -165,14 +165,14 @@ func (g *gate) alertRate() *wire.Reading {
 
 // ratioToBaseline returns the sum of seen divided by the sum of usual. A site whose baseline exceeds maxUsual is scaled
 // down to that.
-func ratioToBaseline(seen, usual []float64, maxUsual float64) float64 {
-	var sumSeen, sumUsual float64
-	for i := range usual {
-		scale := min(maxUsual/usual[i], 1)
+func ratioToBaseline(seen, baselines []float64, maxBaseline float64) float64 {
+	var sumSeen, sumBaselines float64
+	for i := range baselines {
+		scale := min(maxBaseline/baselines[i], 1)
 		sumSeen = sumSeen + scale*seen[i]
-		sumUsual = sumUsual + scale*usual[i]
+		sumBaselines = sumBaselines + scale*baselines[i]
 	}
-	return sumSeen / sumUsual
+	return sumSeen / sumBaselines
 }
 
 // isUnhealthy reports whether a site has a newly failing node. A missing reply counts only in the latest wave, because

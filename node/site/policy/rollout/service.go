@@ -40,7 +40,7 @@ type Service struct {
 
 	Topology      func(context.Context) (api.TopologySite, error)
 	Departed      func() (func(site, node string) bool, error)
-	Editable      func(kind, name string) error // returns an error for policies that only the program itself may issue
+	CheckEditable func(kind, name string) error // returns an error for policies that only the program itself may issue
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
 	// Committed is called with the result of every proposal. It waits until this node can read the write, or converts
@@ -70,15 +70,15 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 		}
 	}
 	if !r.Force {
-		if err := svc.Vet(ctx, r); err != nil {
+		if err := svc.CheckLocally(ctx, r); err != nil {
 			return none, err
 		}
 	}
 	return svc.publish(ctx, draft)
 }
 
-// Vet returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
-func (svc *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
+// CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
+func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error {
 	switch local, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false); {
 	case err != nil:
 		return err
@@ -146,7 +146,7 @@ func (svc *Service) key(kind, name string) issue.Key {
 // OwnPolicy returns the version history of a policy that this site's users have issued. If version is not 0, it must be
 // the newest version.
 func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.DocumentInfo, error) {
-	if err := svc.Editable(kind, name); err != nil {
+	if err := svc.CheckEditable(kind, name); err != nil {
 		return nil, err
 	}
 	history, err := svc.Store.DocumentInfo(svc.key(kind, name))
@@ -184,7 +184,7 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.Po
 		return svc.setHold(ctx, verb == "hold", kind, name, act)
 	}
 	// After a restore, only the sites below may have the policy. It can still be withdrawn.
-	if verb == "withdraw" && act.Version == 0 && svc.Editable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
+	if verb == "withdraw" && act.Version == 0 && svc.CheckEditable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}
 	history, err := svc.OwnPolicy(kind, name, act.Version)
@@ -246,7 +246,7 @@ func (svc *Service) Restore(
 func (svc *Service) setHold(
 	ctx context.Context, on bool, kind, name string, act api.PolicyAct,
 ) (none api.Policy, err error) {
-	if err := svc.Editable(kind, name); err != nil {
+	if err := svc.CheckEditable(kind, name); err != nil {
 		return none, err
 	}
 	history, err := svc.find(act.Issuer, kind, name)
