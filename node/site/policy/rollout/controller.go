@@ -76,6 +76,7 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 				"error", err)
 		}
 		if running || err != nil {
+			// Poll about five times in the period for which a wave is watched.
 			waits = append(waits, min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval))
 		}
 	}
@@ -126,6 +127,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	default:
 		log.Info("a wave has passed its gate")
 		progress.Passed = append(progress.Passed, time.Now().UnixNano())
+		// The last wave has passed, so add the roll-out to the bounded list of finished ones.
 		if len(progress.Passed) == len(terms.Rollout.Waves) {
 			progress.Finished = append(progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):], progress.Id)
 		}
@@ -159,6 +161,7 @@ func (svc *Service) readGate(
 	}
 	var openSites []string
 	for _, site := range st.Sites {
+		// Waves count from 1. Those that have passed are open, and so is the next one.
 		if site.Wave <= len(g.progress.Passed)+1 {
 			g.sites, openSites = append(g.sites, site), append(openSites, site.Site)
 		}

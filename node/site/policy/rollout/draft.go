@@ -168,6 +168,7 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		}
 		other, err := svc.OwnPolicy(kind, name, 0)
 		if err != nil {
+			// This site has issued no such policy, so look for one from another issuer.
 			other, err = svc.find("", kind, name)
 			if err != nil {
 				return nil, err

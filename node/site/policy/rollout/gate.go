@@ -82,7 +82,8 @@ func (g *gate) isExcused(measure, site string) bool {
 // isInLatestWave reports whether a site belongs to the most recently opened wave.
 func (g *gate) isInLatestWave(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
 
-// vitals returns the current and baseline rates of the site's nodes that run the version.
+// vitals returns the rates of the site's nodes that run the version. In each, Now holds the current rates, Usual the
+// baseline, and For the time since the version came into force.
 func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	for _, r := range g.replies[site] {
 		if r.Vitals.Version == g.version {
@@ -163,8 +164,8 @@ func (g *gate) alertRate() *wire.Reading {
 	return r
 }
 
-// ratioToBaseline returns the sum of seen divided by the sum of usual. A site whose baseline exceeds maxUsual is scaled
-// down to that.
+// ratioToBaseline returns the sum of seen divided by the sum of baselines. A site whose baseline exceeds maxBaseline is
+// scaled down to that.
 func ratioToBaseline(seen, baselines []float64, maxBaseline float64) float64 {
 	var sumSeen, sumBaselines float64
 	for i := range baselines {

@@ -38,7 +38,8 @@ type Service struct {
 	Blobs      *blob.Store
 	Logger     *slog.Logger
 
-	Topology      func(context.Context) (api.TopologySite, error)
+	Topology func(context.Context) (api.TopologySite, error)
+	// Departed returns a function that reports whether a node has left its site.
 	Departed      func() (func(site, node string) bool, error)
 	CheckEditable func(kind, name string) error // returns an error for policies that only the program itself may issue
 	IsLeader      func() bool
@@ -178,7 +179,8 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 	return err == nil && highest > 0
 }
 
-// Act performs an action on a policy. verb is pause, resume, withdraw, hold or release.
+// Act performs an action on a policy. verb is pause or resume for a roll-out, withdraw, hold (pin this site to a
+// version) or release (end the hold).
 func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.PolicyAct) (none api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
 		return svc.setHold(ctx, verb == "hold", kind, name, act)

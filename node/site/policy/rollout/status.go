@@ -249,6 +249,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			continue
 		}
 		state := stateName(st.State)
+		// The policy has expired, but the site cannot report whether it has stopped applying it.
 		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) &&
 			s.nonReporting[st.Site] {
 			state = "unknown"
@@ -299,12 +300,13 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
-		// Holds is the version in force at the site.
+		// The version in force at the site starts as the highest that a node reports.
 		out.VersionInForce = max(out.VersionInForce, s.InForce)
 		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
 			out.VersionInForce = max(out.VersionInForce, s.Version)
 		}
 		switch {
+		// Ignore reports on other versions, and unknown states.
 		case s.Version != version || !slices.Contains(order, s.State):
 		case s.Node == "" && s.State == wire.StateReceived:
 			out.State = "received"
@@ -395,6 +397,8 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 		})
 	}
 	switch {
+	// The newest version interrupted the roll-out. That is a rollback if it withdraws the policy or restores the
+	// content of the base version.
 	case rolledOut != d &&
 		(issue.TermsOf(d.Newest()).Withdrawn ||
 			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
