@@ -70,11 +70,11 @@ func Heading(w io.Writer, s api.PolicyStatus) {
 }
 
 func describeStage(r *api.Rollout) string {
-	open := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
-	if open < 0 {
+	currentWave := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
+	if currentWave < 0 {
 		return r.State
 	}
-	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), open+1, len(r.Waves))
+	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), currentWave+1, len(r.Waves))
 }
 
 func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
@@ -148,16 +148,16 @@ func Failure(s api.PolicyStatus) error {
 
 // Check prints the result of checking a draft.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
-	d, printer := c.Changes, translator(w)
-	if d.Refusal == "" {
-		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before,
-			d.Added, d.Changed, d.Removed))
+	changes, printer := c.Changes, translator(w)
+	if changes.Refusal == "" {
+		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", changes.After, changes.Before,
+			changes.Added, changes.Changed, changes.Removed))
 	}
-	if d.Shrinks {
+	if changes.Shrinks {
 		fmt.Fprintln(w, printer.T("it shrinks by half or more"))
 	}
-	if len(d.DroppedSites) > 0 {
-		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(d.DroppedSites, " ")))
+	if len(changes.DroppedSites) > 0 {
+		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(changes.DroppedSites, " ")))
 	}
 	header := []string{"site", "wave>", "verdict", "cost>"}
 	if dryRun {
