@@ -77,6 +77,8 @@ func describeStage(r *api.Rollout) string {
 	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), currentWave+1, len(r.Waves))
 }
 
+// gateFailures describes the measures that exceed their limits at the gate, the health check that a wave of sites must
+// pass.
 func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
