@@ -97,9 +97,9 @@ func damaged(err error) error {
 
 // Unpack returns the files of an archive, sorted by path. Any other file is returned alone, decompressed if it is
 // gzipped, and packed is false.
-func Unpack(f File) (files []File, packed bool, err error) { return new(unpackBudget).unpack(f) }
+func Unpack(f File) (files []File, isArchive bool, err error) { return new(unpackBudget).unpack(f) }
 
-func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
+func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) {
 	var r io.Reader = bytes.NewReader(f.Content)
 	name := f.Name
 	if isGzip(f.Content) {
@@ -109,11 +109,11 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 			return nil, false, fmt.Errorf("%s %w", f.Name, damaged(err))
 		}
 	}
-	packed = IsArchive(f.Content)
+	isArchive = IsArchive(f.Content)
 	switch {
-	case packed && isZip(f.Content):
+	case isArchive && isZip(f.Content):
 		files, err = b.unzip(f.Content)
-	case packed:
+	case isArchive:
 		files, err = b.untar(r)
 	// These are the signatures of RAR, 7z, xz, zstd and bzip2.
 	case bytes.HasPrefix(f.Content, []byte("Rar!\x1a")), bytes.HasPrefix(f.Content, []byte("7z\xbc\xaf")),
@@ -128,14 +128,14 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		}
 	}
 	if err != nil {
-		return nil, packed, fmt.Errorf("%s %w", f.Name, err)
+		return nil, isArchive, fmt.Errorf("%s %w", f.Name, err)
 	}
-	if packed {
+	if isArchive {
 		// macOS adds such a metadata file for every file
 		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") })
 		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
 	}
-	return files, packed, nil
+	return files, isArchive, nil
 }
 
 func (b *unpackBudget) untar(r io.Reader) (files []File, err error) {
