@@ -37,6 +37,7 @@ func isZip(b []byte) bool {
 	return bytes.HasPrefix(b, []byte("PK\x03\x04")) || bytes.HasPrefix(b, []byte("PK\x05\x06"))
 }
 
+// isTar looks for the "ustar" magic at offset 257 of a tar header.
 func isTar(b []byte) bool {
 	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
 }
@@ -96,7 +97,7 @@ func damaged(err error) error {
 }
 
 // Unpack returns the files of an archive, sorted by path. Any other file is returned alone, decompressed if it is
-// gzipped, and packed is false.
+// gzipped, and isArchive is false.
 func Unpack(f File) (files []File, isArchive bool, err error) { return new(unpackBudget).unpack(f) }
 
 func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) {

@@ -43,6 +43,8 @@ func IsWanted(kind, name string) bool {
 	ext := strings.ToLower(path.Ext(name))
 	switch kind {
 	case policy.KindRuleset:
+		// ConfKind recognizes configuration files by name, and returns "" for other files. Class stands for
+		// classification.config.
 		return ext == ".rules" || override.ConfKind(name) == override.Class
 	case policy.KindOverrides:
 		return ext == ".overrides" || override.ConfKind(name) != ""
@@ -166,6 +168,7 @@ func Indicators(f File) ([]byte, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Name, err)
 	}
+	// The text counts as a table if its start has several lines with separators and no indicator line.
 	rows := 0
 	for line := range bytes.Lines(text[:min(len(text), 4096)]) {
 		line = bytes.TrimSpace(line)
@@ -195,6 +198,7 @@ func ClassLines(f File) (string, error) {
 	return lines, nil
 }
 
+// joinRules concatenates rule files, marking where each begins, and appends the classifications.
 func joinRules(all []part) (body []byte, err error) {
 	var classes [2]string // [0] from archives, [1] from files given directly, which take precedence
 	for _, p := range all {
