@@ -37,31 +37,31 @@ type ParentSelector struct {
 	moveError string
 }
 
-// ways returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is the
+// targets returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is the
 // parent at which this site enrolled.
-func (p *ParentSelector) ways() []topology.UplinkTarget {
-	if ways := p.Tree.Document().UplinkTargets(p.Site); len(ways) > 0 {
-		return ways
+func (p *ParentSelector) targets() []topology.UplinkTarget {
+	if targets := p.Tree.Document().UplinkTargets(p.Site); len(targets) > 0 {
+		return targets
 	}
 	return []topology.UplinkTarget{{Site: p.EnrolledParent(), Role: topology.Parent}}
 }
 
-// Way returns the current target of the uplink: the one chosen last if the topology document still allows it, and
+// Current returns the current target of the uplink: the one chosen last if the topology document still allows it, and
 // otherwise the parent.
-func (p *ParentSelector) Way() (way topology.UplinkTarget) {
-	ways := p.ways()
+func (p *ParentSelector) Current() (parent topology.UplinkTarget) {
+	targets := p.targets()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, w := range ways {
+	for _, w := range targets {
 		if w.Site == p.chosen {
 			return w
 		}
 		if w.Role == topology.Parent {
-			way = w
+			parent = w
 		}
 	}
 	p.chosen = ""
-	return way
+	return parent
 }
 
 // MoveError explains why the site has not switched to its next parent. It is empty if there is no problem.
@@ -76,15 +76,15 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 	for began := time.Now(); ; {
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
-		p.selectFirstAvailable(ctx, candidates(p.ways(), current.Site, unreachable, time.Since(began) > minBackupStay))
-		if chosen := p.Way(); chosen.Site != current.Site ||
+		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
+		if chosen := p.Current(); chosen.Site != current.Site ||
 			(chosen.Role == topology.Direct) != (current.Role == topology.Direct) {
 			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", chosen.Site,
 				"as", chosen.Role)
 			return
 		}
 		var poll <-chan time.Time
-		if len(p.ways()) > 1 {
+		if len(p.targets()) > 1 {
 			poll = time.After(pollInterval)
 		}
 		select {
@@ -98,9 +98,9 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 
 // candidates returns the targets worth probing: all others if the current one is unreachable, and otherwise the more
 // preferred ones.
-func candidates(ways []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.UplinkTarget) {
-	at := slices.IndexFunc(ways, func(w topology.UplinkTarget) bool { return w.Site == current })
-	for i, w := range ways {
+func candidates(targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.UplinkTarget) {
+	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
+	for i, w := range targets {
 		if i != at && unreachable || i < at && (stayedLongEnough || w.Role == topology.Next) {
 			list = append(list, w)
 		}
@@ -109,9 +109,9 @@ func candidates(ways []topology.UplinkTarget, current identity.Site, unreachable
 }
 
 // selectFirstAvailable chooses the first of the targets that would accept the uplink.
-func (p *ParentSelector) selectFirstAvailable(ctx context.Context, ways []topology.UplinkTarget) {
-	site, moveError := p.Way().Site, ""
-	for _, w := range ways {
+func (p *ParentSelector) selectFirstAvailable(ctx context.Context, targets []topology.UplinkTarget) {
+	site, moveError := p.Current().Site, ""
+	for _, w := range targets {
 		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 		err := p.Probe(probeCtx, w.Site)
 		cancel()

@@ -29,7 +29,7 @@ type Planner struct {
 	IsLeader  func() bool
 	// ChildrenReported reports whether the children have had time to report since this node started.
 	ChildrenReported func() (bool, error)
-	Settle           func(ctx context.Context) // waits until this node has applied committed writes
+	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
 	mu              sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
@@ -77,7 +77,7 @@ func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
 	}
 	if err == nil {
 		p.Logger.Info("the topology document has changed", "version", doc.Version, "change", doc.Note)
-		p.Settle(ctx)
+		p.WaitApplied(ctx)
 	}
 	return err
 }
@@ -90,7 +90,7 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.Settle(ctx)
+	p.WaitApplied(ctx)
 	d, signedByCurrentRoot, err := p.beginDraft()
 	if err == nil && !signedByCurrentRoot && !o.Force {
 		err = d.checkNoneAhead()

@@ -33,7 +33,7 @@ func (t *Tree) openSteering() {
 		Self:             t.ownState,
 		IsLeader:         t.Cluster.IsLeader,
 		ChildrenReported: t.childrenReported,
-		Settle:           t.WaitApplied,
+		WaitApplied:      t.WaitApplied,
 		Logger:           log,
 	}
 	t.selector = &reparent.ParentSelector{
@@ -159,7 +159,7 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, err.Error()
 	}
 	// The way is the uplink's current route. These roles mean that it has failed over from the regular parent.
-	if way := t.selector.Way(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
+	if way := t.selector.Current(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
 			way.Site, way.Role)
 	}

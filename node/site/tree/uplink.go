@@ -153,7 +153,7 @@ const uplinkRestartDelay = 100 * time.Millisecond
 func (t *Tree) holdUplink(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	way := t.selector.Way()
+	way := t.selector.Current()
 	loops, err := t.uplinkLoops(way, cancel)
 	if err != nil {
 		t.Log.Error("the uplink cannot be made", "error", err)
@@ -352,7 +352,7 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 }
 
 // uplinkParent returns the site that the uplink should currently go to, with its addresses.
-func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Way().Site) }
+func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Current().Site) }
 
 func addresses(p *wire.Parent) []string {
 	var list []string

@@ -206,7 +206,7 @@ func (t *Tree) ownState() *wire.SiteState {
 		}
 		s.Nodes = append(s.Nodes, node)
 	}
-	s.Parent = t.selector.Way().Site.String()
+	s.Parent = t.selector.Current().Site.String()
 	if s.Parent != "" {
 		st := t.Up.State()
 		s.Online = st.Connected
