@@ -19,7 +19,9 @@ import (
 // addrsMax is the maximum number of addresses listed for one site. A site has at most seven nodes.
 const addrsMax = 7
 
-// draft is the next topology document under construction, together with the reports of the sites.
+// draft is the next topology document under construction, together with the reports of the sites. In the document, a
+// Place is a site's ordered position in the tree: its parent, and during a move its next or former parent. A Station
+// holds the addresses and key by which a site is reached.
 type draft struct {
 	topology.Document
 	baseVersion uint64 // version of the current document
@@ -119,7 +121,8 @@ func (d *draft) advance() (progressed bool) {
 			progressed = true
 			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
-		// Both parents know of the move, and the former one has forwarded all of the site's records.
+		// Both parents know of the move, and the former one has forwarded all of the site's records. Owes lists the
+		// sites whose records it has yet to hand over.
 		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
 			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
@@ -135,6 +138,8 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 	p.Parent = parent
 	p.Next = ""
 	p.Pinned = false
+	// Direct lets urgent data fall back to the top site. Like a backup parent, it is pointless once that site is the
+	// parent.
 	p.Direct = p.Direct && parent != d.Top
 	if p.Backup == parent {
 		p.Backup = ""
@@ -146,6 +151,7 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
+		// Visit every site to which this one may connect its uplink.
 		for _, route := range d.UplinkTargets(site) {
 			stations[route.Site] = d.station(route.Site)
 		}
@@ -165,6 +171,7 @@ func (d *draft) station(site identity.Site) topology.Station {
 	if len(r.GetNodes()) == 0 {
 		return d.Stations[site]
 	}
+	// Certified is the time at which the key was certified.
 	s := topology.Station{Key: r.Key, Certified: r.Certified}
 	for _, n := range r.Nodes[:min(len(r.Nodes), addrsMax)] {
 		s.Addrs = append(s.Addrs, n.GetAddress())

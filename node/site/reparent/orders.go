@@ -10,9 +10,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// applyOrder applies an order to the draft. After an error the draft is discarded, so an order about many sites is
-// atomic.
+// applyOrder applies an order, an operator's request to change the tree, to the draft. After an error the draft is
+// discarded, so an order about many sites is atomic.
 func (d *draft) applyOrder(o topology.Order) error {
+	// BackUp sets a backup parent. With Children, it applies to each child of the site instead of the site itself.
 	if o.Verb == topology.BackUp && o.Children {
 		children := d.children(o.Site)
 		if len(children) == 0 {
@@ -83,12 +84,14 @@ func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) erro
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
 	case parentReport.SiteState == nil || d.Places[to].Retired:
 		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", to)
+	// The data of the proposed parent may already pass through site.
 	case d.Carries(site, to):
 		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", to, site)
 	case !topology.Outranks(to, site):
 		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", to, site)
 	case d.Places[to].Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", to, site)
+	// Refuses is the reason why that site accepts no children from other parents.
 	case parentReport.Refuses != "":
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
 	case !parentReport.Live:
@@ -111,6 +114,9 @@ func noTopologySupportError(site identity.Site) error {
 		site)
 }
 
+// move starts moving a site to the parent o.To, or completes the move at once if it is forced. An order that names the
+// current parent cancels a pending move. A key in the order is pinned, and overrides the one that the old parent
+// reports.
 func (d *draft) move(p *topology.Place, o topology.Order) error {
 	if o.Key != "" {
 		key, err := hex.DecodeString(o.Key)
@@ -146,6 +152,8 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 	return nil
 }
 
+// setBackupParent sets or clears the site that substitutes for an unreachable parent. With o.Direct, urgent data may go
+// to the top site if no parent answers.
 func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 	if o.To == p.Parent || o.Direct && p.Parent == d.Top {
 		return wire.Refuse(wire.CodeConflict, "%s is the parent of %s already", p.Parent, o.Site)
@@ -198,6 +206,8 @@ func (d *draft) removeReferences(o topology.Order) {
 	}
 }
 
+// retire removes a site that has no children from the tree, so that its key is no longer accepted. Unless the order is
+// forced, the site must be drained and reachable, must not be moving, and must have delivered all its records.
 func (d *draft) retire(p *topology.Place, o topology.Order) error {
 	switch r, children := d.bestReport(o.Site), d.children(o.Site); {
 	case p.Retired:

@@ -37,8 +37,8 @@ type ParentSelector struct {
 	moveError string
 }
 
-// targets returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is the
-// parent at which this site enrolled.
+// targets returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is
+// the parent at which this site enrolled.
 func (p *ParentSelector) targets() []topology.UplinkTarget {
 	if targets := p.Tree.Document().UplinkTargets(p.Site); len(targets) > 0 {
 		return targets
@@ -77,6 +77,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
 		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
+		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data
+		// goes to the top site.
 		if chosen := p.Current(); chosen.Site != current.Site ||
 			(chosen.Role == topology.Direct) != (current.Role == topology.Direct) {
 			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", chosen.Site,
@@ -96,8 +98,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 	}
 }
 
-// candidates returns the targets worth probing: all others if the current one is unreachable, and otherwise the more
-// preferred ones.
+// candidates returns the targets worth probing: all others if the current one is unreachable. Otherwise it returns the
+// more preferred ones once stayedLongEnough is set, and the next parent of a move at any time.
 func candidates(targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.UplinkTarget) {
 	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
 	for i, w := range targets {
