@@ -8,13 +8,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// checkDirection refuses an order without Older that would, or might, downgrade a node.
+// checkDirection refuses an order without AllowOlder that would, or might, downgrade a node.
 //
 // Each node also checks this itself, but releases that are named by a commit cannot. A node that can, and that runs a
 // newer version, is skipped as long as there is another node to upgrade, so that a pilot site does not hold up the
 // tree.
 func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress) error {
-	if o.Older {
+	if o.AllowOlder {
 		return nil
 	}
 	if len(targets) == 0 {
@@ -58,7 +58,7 @@ func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress
 // isAddressed reports whether an order that is about to be issued concerns a site at or below this one.
 func (svc *Service) isAddressed(o Order, targets []string, site identity.Site) bool {
 	if len(targets) == 0 {
-		return o.Below || site == svc.Site
+		return o.IncludeSubtree || site == svc.Site
 	}
 	return slices.ContainsFunc(targets, func(target string) bool {
 		return svc.Tree.Contains(identity.Site(target), site)

@@ -135,9 +135,9 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	extension := max(upgrade.MinSettle-o.Settle, 0) // gives the supervisor time to compare
+	extension := max(upgrade.MinSettle-o.HealthyFor, 0) // gives the supervisor time to compare
 	trial := upgrade.Trial{
-		Release: f.staged, Order: o.ID, HealthyFor: o.Settle + extension, Within: o.Within + extension,
+		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, Within: o.Within + extension,
 		HealthBefore: map[string]int{}, Coverage: &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
@@ -170,9 +170,9 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	// far ahead.
 	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
-	case !o.Older && direction == release.Older:
+	case !o.AllowOlder && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix
-	case !o.Older && direction == release.Unknown:
+	case !o.AllowOlder && direction == release.Unknown:
 		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
 	case !o.own && release.Compare(o.Version, installed) == release.Older:
 		// otherwise a compromised city could reinstall any vulnerable release that was ever signed

@@ -154,7 +154,7 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &site{bundle: data, signer: key.Public().Fingerprint().String()}
 				s.order.Order = Order{
-					Terms{Settle: 5 * time.Second, Within: 20 * time.Second},
+					Terms{HealthyFor: 5 * time.Second, Within: 20 * time.Second},
 					1,
 					"2.0.0",
 					map[string]blob.Ref{runtime.GOARCH: {}},
@@ -204,7 +204,7 @@ func TestWhatASiteAboveCannotOrder(t *testing.T) {
 		} {
 			o := &StoredOrder{own: c.own}
 			o.Order = Order{
-				Terms{Older: true, Settle: time.Second, Within: time.Minute},
+				Terms{AllowOlder: true, HealthyFor: time.Second, Within: time.Minute},
 				now,
 				c.version,
 				map[string]blob.Ref{runtime.GOARCH: {}},

@@ -33,16 +33,16 @@ func refusef(format string, args ...any) error {
 
 // Terms define where and how an upgrade is carried out.
 type Terms struct {
-	Below  bool          `json:"below,omitempty" doc:"also the sites below"`
-	Older  bool          `json:"older,omitempty" doc:"also on nodes that run a newer version, or one that cannot be compared"`
-	Settle time.Duration `json:"settle_ns" doc:"how long a node must be healthy without a break"`
+	IncludeSubtree bool          `json:"below,omitempty" doc:"also the sites below"`
+	AllowOlder     bool          `json:"older,omitempty" doc:"also on nodes that run a newer version, or one that cannot be compared"`
+	HealthyFor     time.Duration `json:"settle_ns" doc:"how long a node must be healthy without a break"`
 	// Within is how long the new version has to become healthy before the node rolls back.
 	Within time.Duration `json:"within_ns" doc:"after this it goes back"`
 }
 
 func (t Terms) check() error {
-	if t.Settle < time.Second || t.Within <= t.Settle || t.Within > withinMax {
-		return refusef("settle is %s and within %s, want 1s ≤ settle < within ≤ %s", t.Settle, t.Within, withinMax)
+	if t.HealthyFor < time.Second || t.Within <= t.HealthyFor || t.Within > withinMax {
+		return refusef("settle is %s and within %s, want 1s ≤ settle < within ≤ %s", t.HealthyFor, t.Within, withinMax)
 	}
 	return nil
 }

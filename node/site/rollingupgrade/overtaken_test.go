@@ -65,7 +65,7 @@ func TestOldOrderLeavesLaterInstallationAlone(t *testing.T) {
 					}
 					s := &site{nodes: []Progress{{Node: "n1", Alive: true}}, cutFor: time.Hour}
 					s.order = StoredOrder{Issuer: "440100", own: true, Order: Order{
-						Terms:   Terms{Older: true, Settle: time.Second, Within: time.Minute},
+						Terms:   Terms{AllowOlder: true, HealthyFor: time.Second, Within: time.Minute},
 						ID:      now.Add(c.ordered).UnixNano(),
 						Version: version,
 						Bundles: map[string]blob.Ref{runtime.GOARCH: {}},
@@ -115,13 +115,13 @@ func TestDowngradeNeedsOlder(t *testing.T) {
 		nodes := []Progress{
 			{Site: "440100", Node: "n1", Version: c.here}, {Site: "440106", Node: "n1", Version: c.below},
 		}
-		order := Order{Terms: Terms{Below: true}, Version: c.ordered}
+		order := Order{Terms: Terms{IncludeSubtree: true}, Version: c.ordered}
 		err := service.checkDirection(order, nil, nodes)
 		refused := errors.Is(err, ErrRequest) && strings.Contains(err.Error(), c.want)
 		if c.want == "" && err != nil || c.want != "" && !refused {
 			t.Errorf("%+v: %v", c, err)
 		}
-		order.Older = true
+		order.AllowOlder = true
 		if err := service.checkDirection(order, nil, nodes); err != nil {
 			t.Errorf("%+v with --older: %v", c, err)
 		}

@@ -26,7 +26,7 @@ func TestADateDoesNotOutrankTheProvince(t *testing.T) {
 		province := &StoredOrder{
 			Issuer: "440000",
 			Order: Order{
-				Terms{Settle: time.Second, Within: time.Minute},
+				Terms{HealthyFor: time.Second, Within: time.Minute},
 				now,
 				"3.0.0",
 				map[string]blob.Ref{runtime.GOARCH: {}},

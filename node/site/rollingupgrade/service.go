@@ -149,7 +149,7 @@ func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	switch {
 	case len(r.Targets) > 0: // each target's nodes check their own architecture
-		o.Below = true
+		o.IncludeSubtree = true
 	case !hasBundle:
 		return Status{}, refusef("the bundle is for %s, this machine is %s",
 			strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
@@ -180,7 +180,7 @@ func (svc *Service) addBundle(o *Order, name string) error {
 
 // Cancel cancels the upgrades ordered for this site and those below. A node that has begun its trial finishes it.
 func (svc *Service) Cancel(ctx context.Context) (Status, error) {
-	return svc.publish(ctx, Order{Terms: Terms{Below: true}}, nil)
+	return svc.publish(ctx, Order{Terms: Terms{IncludeSubtree: true}}, nil)
 }
 
 func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Status, error) {

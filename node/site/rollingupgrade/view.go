@@ -34,7 +34,7 @@ type StoredOrder struct {
 }
 
 func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
-	return issue.AppliesTo(svc.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
+	return issue.AppliesTo(svc.Tree, o.header, site) && (o.IncludeSubtree || o.Issuer == site.String())
 }
 
 // effectiveOrder returns the order that applies among those that wanted accepts, or nil if there is none.
@@ -170,7 +170,7 @@ func (s Status) Ended() bool {
 
 // Status lists every node at and below this site that the newest order concerns.
 func (svc *Service) Status(ctx context.Context) (Status, error) {
-	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.Below || o.own })
+	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.IncludeSubtree || o.own })
 	if err != nil || o == nil {
 		return Status{Nodes: []Progress{}}, err
 	}

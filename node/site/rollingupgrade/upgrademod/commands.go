@@ -46,14 +46,14 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	show := upgradePrinter(f, true)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
-	f.DurationVar(&r.Settle, "settle", 30*time.Second, "how long a node must be healthy")
+	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
-	f.BoolVar(&r.Older, "older", false, "allow an earlier version, or one whose order is unknown")
+	f.BoolVar(&r.AllowOlder, "older", false, "allow an earlier version, or one whose order is unknown")
 	if err := f.ParseArgs(args, 1, -1, "a bundle, or status, or cancel"); err != nil {
 		return err
 	}
-	r.Below = *scope == "subtree"
-	if !r.Below && *scope != "site" {
+	r.IncludeSubtree = *scope == "subtree"
+	if !r.IncludeSubtree && *scope != "site" {
 		return command.Usagef("--scope %s: want site or subtree", *scope)
 	}
 	c, err := f.Client()
@@ -89,7 +89,7 @@ func confirmUpgrade(f *command.Flags, r rollingupgrade.Request) error {
 	where := f.T("this site")
 	if len(r.Targets) > 0 {
 		where = f.Sprintf("%s and the sites below", strings.Join(r.Targets, ", "))
-	} else if r.Below {
+	} else if r.IncludeSubtree {
 		where = f.T("this site and all sites below")
 	}
 	return f.Confirm("The nodes of %s will restart with the program of %s, one node of a site at a time.", where,
