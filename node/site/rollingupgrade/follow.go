@@ -40,7 +40,8 @@ type Site interface {
 	Check(ref blob.Ref, use func(*bundle.Bundle) error) error
 }
 
-// Follower carries out orders on one node.
+// Follower carries out upgrade orders on one node. It runs the new program on trial, and keeps it only if it stays
+// healthy.
 type Follower struct {
 	Node, Version string
 	Dir           upgrade.Dir
@@ -105,6 +106,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil || o == nil {
 		return 0, err
 	}
+	// An order is overtaken if this node's program was installed after the order was issued.
 	overtaken, err := f.isOrderOvertaken(o)
 	if err != nil {
 		return 0, err
@@ -135,7 +137,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	extension := max(upgrade.MinSettle-o.HealthyFor, 0) // gives the supervisor time to compare
+	extension := max(upgrade.MinSettle-o.HealthyFor, 0) // The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs' coverage. Within, the deadline of the trial, is extended by the same amount.
 	trial := upgrade.Trial{
 		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, Within: o.Within + extension,
 		HealthBefore: map[string]int{}, Coverage: &coverage,
@@ -155,6 +157,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 
 // finalStage returns the final stage of an order that needs no more work, or "" if work remains.
 func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detail string) {
+	// An order without any bundles is a cancellation. state.Order is the ID of the last order that was tried here.
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	installed := f.installedVersion(state)
 	direction := release.Compare(o.Version, f.Version)

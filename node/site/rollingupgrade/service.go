@@ -199,6 +199,8 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	if err != nil {
 		return Status{}, err
 	}
+	// The ID is the current time, raised above all known IDs. after records the orders of higher sites that this site
+	// knows, by issuer.
 	o.ID = time.Now().UnixNano()
 	after := map[string]int64{}
 	for _, k := range known {

@@ -28,11 +28,13 @@ type StoredOrder struct {
 	own    bool // issued by this site
 	header *wire.Document
 
-	after     map[string]int64 // see document; nil: issued by an earlier release
+	after     map[string]int64 // IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
 	received  int64            // when this site received it
 	outranked int64            // highest ID among the lower sites' orders that it overrides
 }
 
+// concerns reports whether an order applies to site: the document must be addressed to it, and the order must either
+// include the subtree or be the site's own.
 func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
 	return issue.AppliesTo(svc.Tree, o.header, site) && (o.IncludeSubtree || o.Issuer == site.String())
 }
