@@ -137,8 +137,9 @@ func runUpgradeCall(
 	}
 }
 
-// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. For
-// a new order, being overtaken is an error, because the requested upgrade did not happen.
+// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. A
+// node is overtaken if its program was installed after the order. For a new order that is an error, because the
+// requested upgrade did not happen.
 func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
 	wait := f.Bool("wait", false, "follow it to its end")
 	timeout := f.Duration("timeout", time.Hour, "of waiting")
