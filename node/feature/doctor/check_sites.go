@@ -7,7 +7,7 @@ import (
 
 // childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites.
 func (f *facts) childSiteFindings() []api.Finding {
-	below := sitehealth.Survey(f.Tree)
+	below := sitehealth.SummarizeSubtree(f.Tree)
 	if below.Count == 0 {
 		return nil
 	}
@@ -31,7 +31,7 @@ func (f *facts) childSiteFindings() []api.Finding {
 			"无下级报告阻塞", "no site below reports that it is stuck"),
 			below.Stuck, sitehealth.AtLevel(api.SiteStuck), api.Missing, "阻塞", "stuck"),
 		checkSites(newFinding("sites-blind", "下级监测", "Detection below").metIf(true, "%d / %d 个下级有流量或日志来源",
-			"%d of %d sites below have a source", below.Sensing, below.Count),
+			"%d of %d sites below have a source", below.WithDataSource, below.Count),
 			below.Blind, sitehealth.AtLevel(api.SiteBlind), api.Missing, "有监测盲区", "blind"),
 		checkSites(newFinding("sites-block", "下级封禁", "Blocking below").metIf(true, "%d / %d 个下级已开启封禁",
 			"%d of %d sites below enforce block lists", below.Blocking, below.Count),

@@ -128,16 +128,16 @@ func AtLevel(levels ...string) func(api.SiteProblem) bool {
 	return func(p api.SiteProblem) bool { return slices.Contains(levels, p.Level) }
 }
 
-// Below groups the sites below a site by their problems. A site may be in several lists.
-type Below struct {
+// SubtreeHealth groups the sites below a site by their problems. A site may be in several lists.
+type SubtreeHealth struct {
 	Count                                               int
 	Stuck, Blind, CannotBlock, KeysNotReplaced, Unknown []api.TopologySite
-	// Sensing counts the sites that have a data source, and Blocking those that enforce block lists.
-	Sensing, Blocking int
+	// WithDataSource counts the sites that have a data source, and Blocking those that enforce block lists.
+	WithDataSource, Blocking int
 }
 
-// Survey classifies the sites below the top of a tree. Third-party platforms report no health, and are left out.
-func Survey(tree api.TopologySite) (b Below) {
+// SummarizeSubtree classifies the sites below the top of a tree. Third-party platforms report no health, and are left out.
+func SummarizeSubtree(tree api.TopologySite) (b SubtreeHealth) {
 	for s := range tree.All() {
 		if s.Site == tree.Site || s.ThirdParty {
 			continue
@@ -157,7 +157,7 @@ func Survey(tree api.TopologySite) (b Below) {
 			}
 		}
 		if !h.Stale && h.Captures+h.Inputs > 0 {
-			b.Sensing++
+			b.WithDataSource++
 		}
 		if !h.Stale && h.Enforcement == EnforcementOn {
 			b.Blocking++

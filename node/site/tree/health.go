@@ -151,7 +151,7 @@ func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 // change its key. Sites with gaps in their monitoring ("blind") or of unknown health are only listed.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
-	below := sitehealth.Survey(view)
+	below := sitehealth.SummarizeSubtree(view)
 	state := telemetry.OK
 	var parts []string
 	add := func(label string, severity telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
