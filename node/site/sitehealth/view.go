@@ -60,7 +60,8 @@ var titles = map[string]api.Wording{
 func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id, EN: id}) }
 
 // View converts a report, which may be nil, to its API form. An unreachable site is unknown, unless its last report
-// said that it is stuck.
+// said that it is stuck (cannot deliver its alerts). A site that has sent no full report is also unknown, unless it has
+// a problem worse than a warning.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
 		State:       api.SiteOK,
@@ -128,15 +129,17 @@ func AtLevel(levels ...string) func(api.SiteProblem) bool {
 	return func(p api.SiteProblem) bool { return slices.Contains(levels, p.Level) }
 }
 
-// SubtreeHealth groups the sites below a site by their problems. A site may be in several lists.
+// SubtreeHealth groups the sites below a site by their problems. A site may be in several lists. A stuck site cannot
+// deliver its alerts, and at a blind site attacks go unnoticed.
 type SubtreeHealth struct {
 	Count                                               int
 	Stuck, Blind, CannotBlock, KeysNotReplaced, Unknown []api.TopologySite
-	// WithDataSource counts the sites that have a data source, and Blocking those that enforce block lists.
+	// WithDataSource counts the sites that have a capture or a log input, and Blocking those that enforce block lists.
 	WithDataSource, Blocking int
 }
 
-// SummarizeSubtree classifies the sites below the top of a tree. Third-party platforms report no health, and are left out.
+// SummarizeSubtree classifies the sites below the top of a tree. Third-party platforms report no health, and are left
+// out.
 func SummarizeSubtree(tree api.TopologySite) (b SubtreeHealth) {
 	for s := range tree.All() {
 		if s.Site == tree.Site || s.ThirdParty {
