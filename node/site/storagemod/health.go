@@ -13,6 +13,8 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
+// HistoryStatus returns the state of the archive, with each site's share of it. Shed counts the records that were
+// discarded for lack of space.
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
 	parts := make([]api.HistoryShare, 0, len(s.Usage.Shares))
