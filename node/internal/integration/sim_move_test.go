@@ -351,7 +351,7 @@ func TestADarkCityIsSkipped(t *testing.T) {
 		d.delivers(d.province)
 		s.within(15*time.Second, "city dark → records at the province through the backup parent", began)
 		thief := sure(identity.NewRequest(d.other.node.Cred.SiteKey(), "440106", ""))
-		conn, answer := wire.NewConn(sure(d.other.node.tree.AskAbove(s.t.Context()))), &wire.RegisterDown{}
+		conn, answer := wire.NewConn(sure(d.other.node.tree.OpenRenewalStream(s.t.Context()))), &wire.RegisterDown{}
 		err := errors.Join(conn.Write(&wire.RegisterUp{
 			Body: &wire.RegisterUp_Ward{Ward: &wire.WardRequest{Request: thief}},
 		}), conn.Read(answer))

@@ -60,10 +60,10 @@ func (f *formerRoots) own() []enrol.FormerRoots {
 }
 
 // list returns the former roots in the ledger whose site want selects.
-func (f *formerRoots) list(want func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
+func (f *formerRoots) list(include func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
 	all, err := f.collection.All()
 	for _, d := range all {
-		if want(d.Site) {
+		if include(d.Site) {
 			list = append(list, d.FormerRoots)
 		}
 	}
@@ -99,24 +99,24 @@ func (f *formerRoots) run(ctx context.Context) error {
 }
 
 // store commits the new former roots in list. It refuses any that do not belong to from or a site below it.
-func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enrol.FormerRoots) error {
+func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
 	for _, r := range list {
 		if _, err := r.Parse(); err != nil {
 			return err
 		}
-		if !from.Contains(r.Site) {
-			return fmt.Errorf("%s reports the former roots of %s, which is not below it", from, r.Site)
+		if !reporter.Contains(r.Site) {
+			return fmt.Errorf("%s reports the former roots of %s, which is not below it", reporter, r.Site)
 		}
 		id := gmcrypto.Fingerprint(gmcrypto.SM3([]byte(r.Site), []byte(r.Roots))).String()
 		if _, err := f.collection.Get(id); err == nil {
 			continue
 		}
-		stored, err := f.list(from.Contains)
+		stored, err := f.list(reporter.Contains)
 		if err != nil {
 			return err
 		}
-		if f.t.Site.Above(from) && len(stored) >= formerPerChildMax {
-			return fmt.Errorf("%s reports more than %d former roots", from, formerPerChildMax)
+		if f.t.Site.Above(reporter) && len(stored) >= formerPerChildMax {
+			return fmt.Errorf("%s reports more than %d former roots", reporter, formerPerChildMax)
 		}
 		r.Until = r.Until.UTC()
 		doc := &formerDocument{Head: docstore.Head{ID: id}, FormerRoots: r}

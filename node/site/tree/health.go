@@ -57,7 +57,7 @@ func sampleOf(h *wire.SiteHealth) *healthSample {
 // read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
 	var pacer sitehealth.Pacer
-	var gathered, reportedAt time.Time
+	var gatheredAt, reportedAt time.Time
 	for pause := time.Second; task.Sleep(ctx, pause); {
 		began := time.Now()
 		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
@@ -65,11 +65,11 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
 		leaderless := t.isLeaderless()
-		if !t.Cluster.IsLeader() && !leaderless && time.Since(gathered) < followerHealthInterval {
+		if !t.Cluster.IsLeader() && !leaderless && time.Since(gatheredAt) < followerHealthInterval {
 			continue
 		}
-		gathered = time.Now()
-		t.health.site.Store(sampleOf(pacer.Next(gathered,
+		gatheredAt = time.Now()
+		t.health.site.Store(sampleOf(pacer.Next(gatheredAt,
 			sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
 		// Without a leader, the live node with the lowest name reports to the parent.
 		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval &&
@@ -129,12 +129,12 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 }
 
 // addHealth adds to a summary the health data that exists only in this node's memory.
-func (t *Tree) addHealth(sum *wire.Summary) {
+func (t *Tree) addHealth(summary *wire.Summary) {
 	if t.health.node.Load().ifFresh().ledgerStuck {
-		t.Register.Refresh(sum)
+		t.Register.Refresh(summary)
 	}
-	for _, s := range sum.Sites[1:] {
-		if s.Parent == sum.Site && t.isKeyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
+	for _, s := range summary.Sites[1:] {
+		if s.Parent == summary.Site && t.isKeyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
 			s.Health = register.EncodeHealth(sitehealth.SingleProblem(sitehealth.KeyRefused, api.SiteStuck, ""))
 		}
 	}

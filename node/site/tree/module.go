@@ -41,19 +41,19 @@ type Tree struct {
 	Publisher *issue.Publisher
 	Keys      *keyrotation.Manager
 	Planner   *reparent.Planner
-	Up        Upward
+	Up        UplinkState
 
 	Signatures *attest.Service
 	SignsEarly atomic.Bool // for tests: skips signingDelay
 
 	Hooks Hooks
 
-	health   healthReports
-	upload   *upload.Server
-	issue    *issue.Server
-	selector *reparent.ParentSelector
-	former   *formerRoots
-	uplinks  map[link.Kind]Uplink
+	health        healthReports
+	upload        *upload.Server
+	issue         *issue.Server
+	selector      *reparent.ParentSelector
+	former        *formerRoots
+	moduleUplinks map[link.Kind]Uplink
 
 	mu      sync.Mutex
 	ctx     context.Context // parent context of the served sessions; nil before and after run
@@ -84,7 +84,7 @@ type Hooks struct {
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh) *Tree {
 	t := &Tree{mesh: mesh}
-	t.uplinks = map[link.Kind]Uplink{}
+	t.moduleUplinks = map[link.Kind]Uplink{}
 	t.Hooks.KeptBlob = func(blob.Ref) []byte { return nil }
 	return t
 }
@@ -143,5 +143,5 @@ type Uplink func(ctx context.Context, parent identity.Site, open func(context.Co
 // from Open.
 func (t *Tree) Replicate(kind link.Kind, serve func(context.Context, net.Conn, identity.Peer) error, up Uplink) {
 	t.Serve(kind, serve)
-	t.uplinks[kind] = up
+	t.moduleUplinks[kind] = up
 }

@@ -29,7 +29,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		Addr:           st.Addr,
 		Since:          st.Since,
 		Addrs:          p.Addrs,
-		BlockedClasses: t.Up.waits(),
+		BlockedClasses: t.Up.blockedClasses(),
 	}
 	if st.Err != nil {
 		out.Error = st.Err.Error()
@@ -39,18 +39,18 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 			": a clock that is wrong, here or there, is a common reason)"
 	}
 	// a link on which the parent accepts nothing counts as down
-	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected {
+	if heartbeat := t.Up.heartbeat(); st.Connected && !heartbeat.Connected {
 		out.Connected = false
-		out.Since = beat.Since
+		out.Since = heartbeat.Since
 		out.Error = "it answers at " + st.Addr + " and takes nothing from this site yet"
 		if out.Since.IsZero() {
 			out.Since = st.Since
 		}
-		if errors.Is(beat.Err, link.ErrKindUnknown) {
+		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
 			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
 				t.Version + ": upgrade it; alerts wait here"
-		} else if beat.Err != nil {
-			out.Error += ": " + beat.Err.Error()
+		} else if heartbeat.Err != nil {
+			out.Error += ": " + heartbeat.Err.Error()
 		}
 	}
 	if !out.Connected {

@@ -44,7 +44,7 @@ func (t *Tree) openSteering() {
 	t.Serve(link.KindTopology, t.Register.ServeTopology)
 	t.Health.Add("topology", t.checkTopology)
 	t.Gauge("fengsui_clocks_off", "Links below this site whose two clocks are too far apart.", func() uint64 {
-		_, count := t.clocksOff()
+		_, count := t.skewedClocks()
 		return uint64(count)
 	})
 }
@@ -57,8 +57,8 @@ func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
 	return t.Register.CheckUplink(ctx, s)
 }
 
-// AskAbove opens a certificate renewal stream to the parent, from any node of the site.
-func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
+// OpenRenewalStream opens a certificate renewal stream to the parent, from any node of the site.
+func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
 	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(identity.Site(t.Parent().GetSite())), link.KindRenew)
 	if err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ func (t *Tree) View() (api.TopologySite, error) {
 	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Document()), err
 }
 
-func (t *Tree) clocksOff() (string, int) {
+func (t *Tree) skewedClocks() (string, int) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	return reparent.ClocksOff(view)
 }
@@ -159,9 +159,9 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, err.Error()
 	}
 	// The way is the uplink's current route. These roles mean that it has failed over from the regular parent.
-	if way := t.selector.Current(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
+	if route := t.selector.Current(); t.Cluster.IsLeader() && (route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
-			way.Site, way.Role)
+			route.Site, route.Role)
 	}
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	for s := range view.All() {
@@ -170,8 +170,8 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 				"%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
 		}
 	}
-	if named, count := reparent.ClocksOff(view); count > 0 {
-		return telemetry.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, named)
+	if siteNames, count := reparent.ClocksOff(view); count > 0 {
+		return telemetry.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, siteNames)
 	}
 	return telemetry.OK, ""
 }

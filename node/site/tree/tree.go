@@ -40,7 +40,7 @@ func (t *Tree) openServers() error {
 		Secrets:      authority,
 		Tree:         &t.Lineage,
 		Trust:        enrol.Signatures{Credentials: t.Cred},
-		Above:        t.AskAbove,
+		Above:        t.OpenRenewalStream,
 		ClockTrusted: t.Clock.Trusted,
 		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
 		Nodes:        t.mesh.Addrs,
@@ -173,7 +173,7 @@ func (t *Tree) run(ctx context.Context) error {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
-	for name, run := range map[string]func(context.Context) error{
+	for loopName, run := range map[string]func(context.Context) error{
 		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
 		"former": t.former.run,
@@ -183,7 +183,7 @@ func (t *Tree) run(ctx context.Context) error {
 		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
 	} {
-		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, name, run) }) // always nil
+		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, run) }) // always nil
 	}
 	err := t.announceStart(ctx)
 	if err == nil {
@@ -224,12 +224,12 @@ func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 }
 
 // siteStateFor returns the membership state that another node of this site may have missed.
-func (t *Tree) siteStateFor(node identity.Peer) (membership.Site, error) {
+func (t *Tree) siteStateFor(peer identity.Peer) (membership.Site, error) {
 	nodeKeys, err := t.mesh.NodeKeys()
 	if err != nil {
 		return membership.Site{}, err
 	}
-	starts, err := t.startCount(node)
+	starts, err := t.startCount(peer)
 	return membership.Site{NodeKeys: nodeKeys, Starts: starts}, err
 }
 

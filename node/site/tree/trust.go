@@ -51,8 +51,8 @@ const (
 // RootsStatus returns those of the given roots, newest first, that are currently trusted.
 func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
-	for i, c := range certs {
-		r := api.Root{Fingerprint: c.Fingerprint().String(), Since: c.NotBefore(), Until: c.NotAfter()}
+	for i, cert := range certs {
+		r := api.Root{Fingerprint: cert.Fingerprint().String(), Since: cert.NotBefore(), Until: cert.NotAfter()}
 		if i > 0 {
 			r.Until = certs[i-1].NotBefore().Add(identity.Overlap)
 		}
@@ -83,11 +83,11 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	for {
-		if last := t.Up.parent.get(); last == nil || last.Retired() {
+		if last := t.Up.parentCertStream.get(); last == nil || last.Retired() {
 			// An error means that the link is down, which is reported elsewhere.
 			if s, err := up.Open(ctx, link.KindRenew); err == nil {
 				_ = s.Close()
-				t.Up.parent.set(s)
+				t.Up.parentCertStream.set(s)
 				t.recordParent(ctx, nil)
 			}
 		}
@@ -102,7 +102,7 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 // parentChain returns the chain that watchParentCertificate saw last. It is nil on nodes that do not hold the uplink,
 // and while the uplink goes to another site.
 func (t *Tree) parentChain() []*identity.Certificate {
-	s := t.Up.parent.get()
+	s := t.Up.parentCertStream.get()
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
 		return nil
 	}

@@ -22,37 +22,37 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Upward gives access to the current uplink, the connection to the parent that only the leader holds.
-type Upward struct {
-	mu     sync.Mutex
-	link   *uplink.Uplink // nil while another node is the leader
-	upload *upload.Client
-	beat   *register.Heartbeat
-	since  time.Time
+// UplinkState gives access to the current uplink, the connection to the parent that only the leader holds.
+type UplinkState struct {
+	mu              sync.Mutex
+	connection      *uplink.Uplink // nil while another node is the leader
+	uploader        *upload.Client
+	heartbeatClient *register.Heartbeat
+	since           time.Time
 
-	parent lastStream // shows the parent's current certificates
+	parentCertStream lastStream // shows the parent's current certificates
 }
 
-func (u *Upward) set(line *uplink.Uplink, up *upload.Client, beat *register.Heartbeat) {
+func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, beat *register.Heartbeat) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.link = line
-	u.upload = up
-	u.beat = beat
+	u.connection = connection
+	u.uploader = uploader
+	u.heartbeatClient = beat
 	u.since = time.Now()
 }
 
 // Offset returns the parent's clock minus this node's, from the last heartbeat. It returns false without a heartbeat
 // session.
-func (u *Upward) Offset() (time.Duration, bool) {
+func (u *UplinkState) Offset() (time.Duration, bool) {
 	st := u.heartbeat()
 	return st.Offset, st.Connected
 }
 
 // heartbeat returns the state of the heartbeat session with the parent. It is not connected if there is no session.
-func (u *Upward) heartbeat() register.HeartbeatState {
+func (u *UplinkState) heartbeat() register.HeartbeatState {
 	u.mu.Lock()
-	beat := u.beat
+	beat := u.heartbeatClient
 	u.mu.Unlock()
 	if beat == nil {
 		return register.HeartbeatState{}
@@ -62,7 +62,7 @@ func (u *Upward) heartbeat() register.HeartbeatState {
 
 // unansweredFor returns how long this node has held the uplink without a heartbeat reply, over any number of
 // connections.
-func (u *Upward) unansweredFor() time.Duration {
+func (u *UplinkState) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -70,21 +70,21 @@ func (u *Upward) unansweredFor() time.Duration {
 }
 
 // openRenew opens a stream to the parent for renewing the site's certificate.
-func (u *Upward) openRenew(ctx context.Context) (net.Conn, error) {
+func (u *UplinkState) openRenew(ctx context.Context) (net.Conn, error) {
 	return u.Open(ctx, link.KindRenew)
 }
 
 // Open opens a stream to the parent for one request.
-func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
+func (u *UplinkState) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 	u.mu.Lock()
-	line := u.link
+	connection := u.connection
 	u.mu.Unlock()
-	if line == nil {
+	if connection == nil {
 		return nil, uplink.ErrOffline
 	}
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
-	s, err := line.Open(ctx, kind)
+	s, err := connection.Open(ctx, kind)
 	if err != nil {
 		return nil, err
 	}
@@ -95,33 +95,33 @@ func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 const openTimeout = 5 * time.Second
 
 // State returns the link's state. It is not connected if this node is not the leader.
-func (u *Upward) State() uplink.Status {
+func (u *UplinkState) State() uplink.Status {
 	u.mu.Lock()
-	line, since := u.link, u.since
+	connection, since := u.connection, u.since
 	u.mu.Unlock()
-	if line == nil {
+	if connection == nil {
 		return uplink.Status{Since: since}
 	}
-	return line.Status()
+	return connection.Status()
 }
 
-func (u *Upward) Uploads() upload.ClientStats {
+func (u *UplinkState) Uploads() upload.ClientStats {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.upload == nil {
+	if u.uploader == nil {
 		return upload.ClientStats{}
 	}
-	return u.upload.Stats()
+	return u.uploader.Stats()
 }
 
-// waits lists the records that the parent is not accepting, with the reasons.
-func (u *Upward) waits() []string {
+// blockedClasses lists the records that the parent is not accepting, with the reasons.
+func (u *UplinkState) blockedClasses() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.upload == nil {
+	if u.uploader == nil {
 		return nil
 	}
-	return u.upload.RefusalReasons()
+	return u.uploader.RefusalReasons()
 }
 
 // runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
@@ -153,8 +153,8 @@ const uplinkRestartDelay = 100 * time.Millisecond
 func (t *Tree) holdUplink(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	way := t.selector.Current()
-	loops, err := t.uplinkLoops(way, cancel)
+	route := t.selector.Current()
+	loops, err := t.uplinkLoops(route, cancel)
 	if err != nil {
 		t.Log.Error("the uplink cannot be made", "error", err)
 		select {
@@ -163,7 +163,7 @@ func (t *Tree) holdUplink(ctx context.Context) {
 		}
 		return
 	}
-	t.Log.Info("this node holds the uplink", "parent", way.Site)
+	t.Log.Info("this node holds the uplink", "parent", route.Site)
 	var wg sync.WaitGroup
 	for _, run := range loops {
 		wg.Go(func() {
@@ -186,16 +186,16 @@ func (t *Tree) holdUplink(ctx context.Context) {
 	cancel()
 	wg.Wait()
 	t.Up.set(nil, nil, nil)
-	t.Up.parent.set(nil)
+	t.Up.parentCertStream.set(nil)
 }
 
 // uplinkLoops creates the loops that run on the leader: the link, one client for each interface, and the updater of the
 // parent's record. way is the site above to connect to. stop stops them all.
-func (t *Tree) uplinkLoops(way topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
+func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
-	line, err := uplink.New(uplink.Config{
+	connection, err := uplink.New(uplink.Config{
 		Transport: t.mesh.Link,
-		Parent:    func() uplink.Parent { return t.locateAncestor(way.Site) },
+		Parent:    func() uplink.Parent { return t.locateAncestor(route.Site) },
 		Logger:    log,
 	})
 	if err != nil {
@@ -204,7 +204,7 @@ func (t *Tree) uplinkLoops(way topology.UplinkTarget, stop func()) ([]func(conte
 	var lastUpload lastStream
 	open := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
-			s, err := line.Open(ctx, kind)
+			s, err := connection.Open(ctx, kind)
 			if err != nil {
 				return nil, err
 			}
@@ -228,7 +228,7 @@ func (t *Tree) uplinkLoops(way topology.UplinkTarget, stop func()) ([]func(conte
 		Open:   open(link.KindUpload),
 		Fresh:  t.Cluster.Catchup,
 		Child:  t.mesh.ChildOf,
-		Urgent: way.Role == topology.Direct,
+		Urgent: route.Role == topology.Direct,
 		Logger: log,
 	})
 	if err != nil {
@@ -274,25 +274,25 @@ func (t *Tree) uplinkLoops(way topology.UplinkTarget, stop func()) ([]func(conte
 	if err != nil {
 		return nil, err
 	}
-	t.Up.set(line, uploader, beat)
+	t.Up.set(connection, uploader, beat)
 	loops := []func(context.Context) error{
-		line.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
+		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
 		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
-			t.selector.Watch(ctx, way)
+			t.selector.Watch(ctx, route)
 			if ctx.Err() == nil {
-				line.Leave()
+				connection.Leave()
 				stop()
 			}
 			return nil
 		},
 		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
 		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
-		func(ctx context.Context) error { return t.watchParentCertificate(ctx, line) },
-		func(ctx context.Context) error { return t.watchStuckLink(ctx, line, uploader, &lastUpload) },
+		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
+		func(ctx context.Context) error { return t.watchStuckLink(ctx, connection, uploader, &lastUpload) },
 	}
-	for kind, run := range t.uplinks {
-		loops = append(loops, func(ctx context.Context) error { return run(ctx, way.Site, open(kind)) })
+	for kind, run := range t.moduleUplinks {
+		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, open(kind)) })
 	}
 	return loops, nil
 }
@@ -323,17 +323,17 @@ func (l *lastStream) get() *link.Stream {
 
 // watchStuckLink moves the link to another node of the parent when the current one answers but accepts no records. That
 // node may be cut off from its own site.
-func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *upload.Client, last *lastStream) error {
+func (t *Tree) watchStuckLink(ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, last *lastStream) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
-	before, since := up.Stats(), time.Now()
+	before, since := uploader.Stats(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
 		}
-		current := up.Stats()
+		current := uploader.Stats()
 		// The link is stuck only if uploads have failed and nothing has been delivered.
 		if current.Delivered != before.Delivered || current.Failures == before.Failures {
 			if current.Delivered != before.Delivered {
@@ -342,9 +342,9 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 			}
 			continue
 		}
-		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && line.Status().Connected {
+		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && connection.Status().Connected {
 			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
-			line.Avoid(s)
+			connection.Avoid(s)
 			before = current
 			since = time.Now()
 		}
@@ -374,7 +374,7 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 			return strings.Compare(a.GetNode(), b.GetNode())
 		})
 	}
-	if s := t.Up.parent.get(); s != nil {
+	if s := t.Up.parentCertStream.get(); s != nil {
 		register.RecordParentKey(p, s.Peer())
 	}
 	if err := t.Register.SetParent(ctx, p); err != nil && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) {

@@ -140,11 +140,11 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	}
 	nodes := map[string]map[string]bool{}
 	for _, s := range summary.GetSites() {
-		list := map[string]bool{}
+		nodeSet := map[string]bool{}
 		for _, n := range s.GetNodes() {
-			list[n.GetNode()] = true
+			nodeSet[n.GetNode()] = true
 		}
-		nodes[s.GetSite()] = list
+		nodes[s.GetSite()] = nodeSet
 	}
 	platforms, err := t.Hooks.Platforms.Platforms()
 	if err != nil {
@@ -164,8 +164,8 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return err
 	})
 	return func(site, node string) bool {
-		if list, known := nodes[site]; known {
-			return node != "" && len(list) > 0 && !list[node]
+		if nodeSet, known := nodes[site]; known {
+			return node != "" && len(nodeSet) > 0 && !nodeSet[node]
 		}
 		return slices.ContainsFunc(revoked, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
 	}, err
