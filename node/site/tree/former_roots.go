@@ -52,6 +52,7 @@ func (t *Tree) openFormerRoots() {
 	}
 }
 
+// own returns the roots under which this site signed before it joined this tree.
 func (f *formerRoots) own() []enrol.FormerRoots {
 	if joined := f.t.Cred.Member.Joined; joined != nil {
 		return joined.Former
@@ -59,7 +60,7 @@ func (f *formerRoots) own() []enrol.FormerRoots {
 	return nil
 }
 
-// list returns the former roots in the ledger whose site want selects.
+// list returns the former roots in the ledger of the sites for which include returns true.
 func (f *formerRoots) list(include func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
 	all, err := f.collection.All()
 	for _, d := range all {
@@ -98,7 +99,7 @@ func (f *formerRoots) run(ctx context.Context) error {
 	}
 }
 
-// store commits the new former roots in list. It refuses any that do not belong to from or a site below it.
+// store commits the new former roots in list. It refuses any that do not belong to reporter or a site below it.
 func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
 	for _, r := range list {
 		if _, err := r.Parse(); err != nil {
@@ -115,6 +116,7 @@ func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []
 		if err != nil {
 			return err
 		}
+		// The limit applies only to what a child reports.
 		if f.t.Site.Above(reporter) && len(stored) >= formerPerChildMax {
 			return fmt.Errorf("%s reports more than %d former roots", reporter, formerPerChildMax)
 		}
@@ -128,6 +130,8 @@ func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []
 	return nil
 }
 
+// serve handles a child's exchange: it stores the former roots of the child's subtree, and replies with those of this
+// site.
 func (f *formerRoots) serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithTimeout(ctx, wire.ReceiptTimeout)
 	defer cancel()

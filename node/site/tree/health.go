@@ -130,9 +130,12 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 
 // addHealth adds to a summary the health data that exists only in this node's memory.
 func (t *Tree) addHealth(summary *wire.Summary) {
+	// A ledger that cannot commit holds only stale reports, so take the children's health from their live heartbeat
+	// sessions.
 	if t.health.node.Load().ifFresh().ledgerStuck {
 		t.Register.Refresh(summary)
 	}
+	// The first entry is this site itself.
 	for _, s := range summary.Sites[1:] {
 		if s.Parent == summary.Site && t.isKeyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
 			s.Health = register.EncodeHealth(sitehealth.SingleProblem(sitehealth.KeyRefused, api.SiteStuck, ""))

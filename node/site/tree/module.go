@@ -1,5 +1,5 @@
-// Package tree joins a site to its parent and its children, through the four interfaces: register, upload, issue and
-// query.
+// Package tree joins a site to its parent and its children, through four protocols: register (enrolment and
+// heartbeats), upload (records going up), issue (policies going down) and query.
 package tree
 
 import (

@@ -54,6 +54,7 @@ func (t *Tree) isSigning() bool { return t.SignsEarly.Load() || time.Since(t.Sta
 func (t *Tree) allNodesSign() bool {
 	servers := t.Cluster.Servers()
 	for _, s := range servers {
+		// Each node gossips the result of its own isSigning as Signs.
 		if s.Node != t.Config.Node && !t.mesh.MetaOf(s.Node).Signs {
 			return false
 		}

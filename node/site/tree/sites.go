@@ -205,6 +205,7 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 // node of the site has their segment file.
 func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
+		// Dropped means that the run's records have left the ledger and exist only in its segment file.
 		if r.Dropped && !r.Expired &&
 			!slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
 			count++

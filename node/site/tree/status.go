@@ -57,7 +57,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		// Cut is when the leader lost the link; "" means connected
+		// The leader gossips, as Cut, the time at which it lost the link. It is "" while the link is up.
 		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut)
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
@@ -72,6 +72,7 @@ const keyRefusalThreshold = 15 * time.Second
 // addAdvice explains why there is no link and how to fix it, if the network is not the cause.
 func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revoked := t.mesh.Link.Revoked()
+	// Heartbeats that are refused for long, although this site's certificate is still valid, point to a refused key.
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
 		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
 	switch {
@@ -133,6 +134,7 @@ func (t *Tree) registerMetrics() {
 	})
 	t.Counter("fengsui_upload_duplicates_total",
 		"Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 {
+			// Passed counts the batches that were skipped because they changed nothing.
 			return t.upload.Stats().Passed
 		})
 	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 {

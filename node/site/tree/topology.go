@@ -49,6 +49,7 @@ func (t *Tree) openSteering() {
 	})
 }
 
+// probeUplink tests whether the uplink could go to the given site.
 func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
 	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(at), link.KindTopology)
 	if err != nil {
@@ -93,6 +94,8 @@ func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		for ctx.Err() == nil && err == nil {
+			// Lineage holds the topology document. Bind returns a context that is cancelled when the document is
+			// replaced.
 			runCtx, cancel := t.Lineage.Bind(ctx)
 			err = run(runCtx)
 			cancel()
@@ -158,7 +161,7 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
-	// The way is the uplink's current route. These roles mean that it has failed over from the regular parent.
+	// Way returns the uplink's current route. These roles mean that it has failed over from the regular parent.
 	if route := t.selector.Current(); t.Cluster.IsLeader() && (route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
 			route.Site, route.Role)

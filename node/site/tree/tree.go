@@ -25,7 +25,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openServers creates the servers of the four interfaces between sites (register, upload, issue and query), and
+// openServers creates the servers of the four protocols between sites (register, upload, issue and query), and
 // registers their stream handlers.
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
@@ -44,10 +44,11 @@ func (t *Tree) openServers() error {
 		ClockTrusted: t.Clock.Trusted,
 		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
 		Nodes:        t.mesh.Addrs,
-		Leads:        t.Cluster.IsLeader,
-		Alive:        t.mesh.Alive,
-		Logger:       log,
-		Release:      t.Version,
+		// Leads reports whether this node is the leader.
+		Leads:   t.Cluster.IsLeader,
+		Alive:   t.mesh.Alive,
+		Logger:  log,
+		Release: t.Version,
 	})
 	if err != nil {
 		return err
@@ -58,6 +59,8 @@ func (t *Tree) openServers() error {
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: sealer,
 		Codec:  t.Codec,
+		// Away holds the records that were archived out of the ledger. Waits gives the reason why a child must hold
+		// back its records for lack of space.
 		Away:   t.History,
 		Waits:  t.History.ThrottleReason,
 		Signer: t.Signer(),
@@ -92,8 +95,9 @@ func (t *Tree) openServers() error {
 		Logger:   log,
 		Holdings: func() *wire.Holdings { return t.Hooks.Holdings() },
 		Searcher: lateSearcher{t},
-		Living:   t.aliveNodes,
-		Foreign:  func(child identity.Site) query.Searcher { return t.Hooks.Platforms.Searcher(child) },
+		// Living lists the other live nodes. Foreign returns the searcher for a child that is a third-party platform.
+		Living:  t.aliveNodes,
+		Foreign: func(child identity.Site) query.Searcher { return t.Hooks.Platforms.Searcher(child) },
 	})
 	if err != nil {
 		return err
@@ -173,6 +177,8 @@ func (t *Tree) run(ctx context.Context) error {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
+	// The keys name the loops in the log: "chart" is the topology planner, "roll" maintains the cluster's membership,
+	// and "shelves" synchronizes observations.
 	for loopName, run := range map[string]func(context.Context) error{
 		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,

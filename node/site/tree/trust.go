@@ -53,6 +53,7 @@ func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
 	for i, cert := range certs {
 		r := api.Root{Fingerprint: cert.Fingerprint().String(), Since: cert.NotBefore(), Until: cert.NotAfter()}
+		// A replaced root stays trusted for a fixed overlap after its successor became valid.
 		if i > 0 {
 			r.Until = certs[i-1].NotBefore().Add(identity.Overlap)
 		}
@@ -106,6 +107,7 @@ func (t *Tree) parentChain() []*identity.Certificate {
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
 		return nil
 	}
+	// Leave out the first certificate, which is that of the parent's node.
 	return s.Peer().Chain[1:]
 }
 

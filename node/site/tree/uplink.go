@@ -30,7 +30,7 @@ type UplinkState struct {
 	heartbeatClient *register.Heartbeat
 	since           time.Time
 
-	parentCertStream lastStream // shows the parent's current certificates
+	parentCertStream lastStream // the latest renewal stream, whose peer presents the parent's current certificates
 }
 
 func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, beat *register.Heartbeat) {
@@ -114,7 +114,7 @@ func (u *UplinkState) Uploads() upload.ClientStats {
 	return u.uploader.Stats()
 }
 
-// blockedClasses lists the records that the parent is not accepting, with the reasons.
+// blockedClasses lists the classes of records that the parent is not accepting, with the reasons.
 func (u *UplinkState) blockedClasses() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -153,6 +153,7 @@ const uplinkRestartDelay = 100 * time.Millisecond
 func (t *Tree) holdUplink(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// The selector chooses the site to connect to: the parent or, after a failover, another site above.
 	route := t.selector.Current()
 	loops, err := t.uplinkLoops(route, cancel)
 	if err != nil {
@@ -189,8 +190,8 @@ func (t *Tree) holdUplink(ctx context.Context) {
 	t.Up.parentCertStream.set(nil)
 }
 
-// uplinkLoops creates the loops that run on the leader: the link, one client for each interface, and the updater of the
-// parent's record. way is the site above to connect to. stop stops them all.
+// uplinkLoops creates the loops that run on the leader: the connection, one client for each kind of stream, and the
+// updater of the parent's record. route names the site above to connect to. stop stops them all.
 func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	connection, err := uplink.New(uplink.Config{
@@ -222,12 +223,15 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: t.Cred.Sealer,
 		Codec:  t.Codec,
+		// Away holds the records that were archived out of the ledger.
 		Away:   t.History,
 		Signer: t.Signer(),
 		Trust:  t.Cred.Trust.Present(),
 		Open:   open(link.KindUpload),
-		Fresh:  t.Cluster.Catchup,
-		Child:  t.mesh.ChildOf,
+		// Fresh waits until everything committed so far is visible in this node's ledger.
+		Fresh: t.Cluster.Catchup,
+		Child: t.mesh.ChildOf,
+		// A connection that skips a tier carries only the urgent classes of records.
 		Urgent: route.Role == topology.Direct,
 		Logger: log,
 	})
@@ -279,6 +283,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
 		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
+			// Watch returns when the uplink must move to another site, or when ctx ends.
 			t.selector.Watch(ctx, route)
 			if ctx.Err() == nil {
 				connection.Leave()
@@ -398,8 +403,9 @@ func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.
 // gossipInterval is how often a node checks whether its gossiped state, such as that of the uplink, is up to date.
 const gossipInterval = 2 * time.Second
 
-// gossipNodeState informs the other nodes when the site is cut off, because only the leader holds the uplink and users
-// may be logged in at any node. It also gossips whether this node has a source.
+// gossipNodeState keeps this node's gossiped metadata up to date: its role, whether other sites may rely on its
+// signatures, and, on the leader, since when the uplink is down. The other nodes need the last because only the leader
+// holds the uplink, and users may be logged in at any node.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
 	tick := time.NewTicker(gossipInterval)
 	defer tick.Stop()
@@ -415,6 +421,8 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 				disconnectedSince = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
+		// Gossip only if one of the three values has changed. Cut is the time at which the uplink went down, or ""
+		// while it is up.
 		if meta, role := t.mesh.MetaOf(t.Config.Node),
 			t.Hooks.Role(); meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut = disconnectedSince

@@ -183,11 +183,13 @@ func (t *Tree) ownState() *wire.SiteState {
 		Since:     t.Started.UnixNano(),
 		Key:       key[:],
 		Certified: certificate.NotBefore().Unix(),
-		Chart:     topo.Number(),
-		Probe:     t.Config.Probe,
-		Refuses:   t.adoptionRefusal(),
-		Trouble:   t.selector.MoveError(),
-		Health:    t.health.site.Load().ifFresh().encoded,
+		// Chart is the version of the topology document that this site follows.
+		Chart: topo.Number(),
+		Probe: t.Config.Probe,
+		// Refuses says why this site accepts no moved children, and Trouble why it has not moved to its own new parent.
+		Refuses: t.adoptionRefusal(),
+		Trouble: t.selector.MoveError(),
+		Health:  t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {
@@ -213,6 +215,7 @@ func (t *Tree) ownState() *wire.SiteState {
 		s.Since = st.Since.UnixNano()
 	}
 	if offset, known := t.Up.Offset(); known {
+		// The report holds this site's clock minus the parent's, so the sign is reversed.
 		s.Offset = new(-offset.Nanoseconds())
 	}
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
@@ -299,6 +302,7 @@ func (t *Tree) childrenReported() (bool, error) {
 		children, err := register.Members(b, wire.PurposeSite)
 		for _, c := range children {
 			l := c.GetLink()
+			// A regular child has not reported yet if it is offline or has only just connected.
 			if c.GetState() == wire.EnrolApproved && !c.GetStandby() &&
 				(!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
 				reported = false
