@@ -115,8 +115,11 @@ func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	switch s := tree.Find(site.String()); {
 	case s.MoveError != "":
 		return s.MoveError
+	// Place is the site's entry in the topology document. Its Next field names the new parent until the site has
+	// arrived there.
 	case s.Parent != to.String() || !s.IsReachable() || s.Place != nil && s.Place.Next != "":
 		return fmt.Sprintf("%s has not been heard at %s yet", site, to)
+	// Former is the old parent, which stays set until it has handed over the site's data.
 	case s.Place != nil && s.Place.Former != "":
 		return fmt.Sprintf("%s has arrived; %s has yet to hand over what it holds", site, s.Place.Former)
 	}
@@ -186,6 +189,7 @@ func topologyDrainCommand() command.Command {
 			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
 				func(tree api.TopologySite) string {
 					for s := range tree.All() {
+						// A child is still moving away from the drained site.
 						if p := s.Place; p != nil && !p.NotMoving() && (p.Parent == o.Site || p.Former == o.Site) {
 							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 						}
@@ -242,6 +246,7 @@ type treeOrder struct {
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
 	o.wait = o.WaitFor(2*time.Minute, 2*time.Minute)
+	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
 	return o
 }
