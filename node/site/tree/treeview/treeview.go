@@ -167,10 +167,10 @@ func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
 
 // tally lists counts, the largest first.
 func tally(tr i18n.Printer, format string, counts map[string]int) string {
-	words := slices.Sorted(maps.Keys(counts))
-	slices.SortStableFunc(words, func(a, b string) int { return counts[b] - counts[a] })
-	for i, word := range words {
-		words[i] = tr.Sprintf(format, counts[word], tr.T(word))
+	labels := slices.Sorted(maps.Keys(counts))
+	slices.SortStableFunc(labels, func(a, b string) int { return counts[b] - counts[a] })
+	for i, word := range labels {
+		labels[i] = tr.Sprintf(format, counts[word], tr.T(word))
 	}
-	return strings.Join(words, tr.T(", "))
+	return strings.Join(labels, tr.T(", "))
 }
