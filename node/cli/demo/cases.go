@@ -49,11 +49,11 @@ func openCaseWithEntries(
 // is recorded. The plan names its events and fields in Chinese.
 func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
-		What:   "报告",
-		By:     office,
-		Stated: caller,
-		At:     at,
-		Attrs:  formFields{"via": "电话", "answered": answeredBy},
+		What:      "报告",
+		By:        office,
+		DecidedBy: caller,
+		At:        at,
+		Attrs:     formFields{"via": "电话", "answered": answeredBy},
 	}
 }
 
@@ -79,13 +79,13 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
 		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)),
 		phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
-		cases.Entry{What: cases.DocumentApproved, Stated: "许静", Attrs: form}, cases.Entry{
-			What:   cases.DocumentApproved,
-			Stated: "刘建国",
-			Attrs:  form,
+		cases.Entry{What: cases.DocumentApproved, DecidedBy: "许静", Attrs: form}, cases.Entry{
+			What:      cases.DocumentApproved,
+			DecidedBy: "刘建国",
+			Attrs:     form,
 		},
-		cases.Entry{What: "报告", By: "县政府", Stated: "刘建国", Attrs: formFields{"via": "书面"}},
-		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Attrs: formFields{"via": "书面"}},
+		cases.Entry{What: "报告", By: "县政府", DecidedBy: "刘建国", Attrs: formFields{"via": "书面"}},
+		cases.Entry{What: "报告", By: "县委办公室", DecidedBy: "黄伟", Attrs: formFields{"via": "书面"}},
 		cases.Entry{What: "处置完成", Text: "已重装；同网段没有其他终端连接矿池"}, cases.Entry{What: "结案"},
 	)
 }
@@ -168,7 +168,7 @@ func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error 
 				"应采取的措施": "1. 升级框架\n2. 关闭对外的管理接口\n3. 禁止服务器主动外联",
 			},
 		},
-		cases.Entry{What: "发布预警", Stated: "许静"},
+		cases.Entry{What: "发布预警", DecidedBy: "许静"},
 	)
 	for i := 0; err == nil && i < len(sites); i += 2 {
 		c := sites[i].node.Client()

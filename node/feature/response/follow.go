@@ -146,7 +146,7 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 		case a == nil || step.Done.IsZero():
 		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
 			// Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
-			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool {
+			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Description.ZH, func(o *Order) bool {
 				return o.Case == number && o.Rule == a.ID
 			}))
 		// The action's duration, counted from the completion of the step, has not passed yet.
@@ -154,7 +154,7 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 			var causes []cause
 			for _, target := range f.targets(*a, &v) {
 				causes = append(causes, cause{
-					Order{Target: target, Case: number, Reason: step.Do.ZH, By: step.Who}, step.Done, nil,
+					Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who}, step.Done, nil,
 				})
 			}
 			err = errors.Join(err, f.fire(ctx, *a, causes))

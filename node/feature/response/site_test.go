@@ -102,15 +102,15 @@ func newSite(t testing.TB) *site {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	leads := func() bool { return true }
 	s.cases = cases.New(cases.Config{
-		Log:       &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
-		Vault:     archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer),
-		Plans:     library(),
-		Directory: s,
-		IsLeader:  leads,
-		Settle:    cards.Settle,
-		Offset:    func() time.Duration { return 0 },
-		Mask:      strings.Clone,
-		Tree:      func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
+		Log:         &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
+		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer),
+		Plans:       library(),
+		Directory:   s,
+		IsLeader:    leads,
+		WaitApplied: cards.Settle,
+		ClockOffset: func() time.Duration { return 0 },
+		Mask:        strings.Clone,
+		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
 		Alerts: func(_ context.Context, group string) (cases.Hop, identity.Site, error) {
 			return cases.Hop{At: time.Now(), Source: attacker, Target: server, How: "attack", Group: group}, county, nil
 		},

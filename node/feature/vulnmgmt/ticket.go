@@ -180,7 +180,7 @@ func newTicketState(v cases.View) *ticketState {
 	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
 		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // skip tasks that a user added later
-			if m := taskVulnIDPattern.FindStringSubmatch(task.Do.ZH); m != nil {
+			if m := taskVulnIDPattern.FindStringSubmatch(task.Description.ZH); m != nil {
 				t.ids = append(t.ids, m[1])
 			}
 		}

@@ -61,7 +61,7 @@ func (ch *change) addHops(hops []Hop) {
 			Hop:   &hop,
 			texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
 		}
-		if slices.ContainsFunc(ch.path(), func(h Hop) bool { return h.Group == hop.Group }) {
+		if slices.ContainsFunc(ch.attackPath(), func(h Hop) bool { return h.Group == hop.Group }) {
 			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
 		} else if isPlausibleTime(hop.At) {
 			e.At = ch.zeroIfFuture(hop.At)
@@ -91,7 +91,7 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 			return loadErr
 		}
 		ch := &change{caseState: c}
-		for _, known := range c.path() {
+		for _, known := range c.attackPath() {
 			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}

@@ -89,11 +89,11 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	case oneOf(e.What, closed, Dismissed) && responding:
 		return c.refuseUntil(responseEnded)
 	}
-	return c.checkPreconditions(e)
+	return c.refuseUnmetPrecondition(e)
 }
 
-// checkPreconditions refuses an event whose own conditions are not met, apart from the order of grading and response.
-func (c *caseState) checkPreconditions(e *event) *Refusal {
+// refuseUnmetPrecondition refuses an event whose own conditions are not met, apart from the order of grading and response.
+func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 	switch {
 	case e.What == Dismissed && c.first(responseStarted) != nil:
 		return refusal("启动过响应的事件只能结案", "an incident that had a response is closed, not dismissed")
@@ -102,7 +102,7 @@ func (c *caseState) checkPreconditions(e *event) *Refusal {
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
 		return c.refuseUntil(noticeSent)
 	case e.What == extended &&
-		!slices.ContainsFunc(c.view.Clocks, func(clock eval.Clock) bool {
+		!slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
 			return clock.ID == e.Attrs["clock"] && clock.Rule.Extend != nil && !clock.Done()
 		}):
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
@@ -145,12 +145,12 @@ func (c *caseState) refuseClosing() *Refusal {
 	if c.needsSummary() {
 		return c.refuseUntil(Summarised)
 	}
-	for _, k := range c.view.Clocks {
+	for _, deadline := range c.evaluated.Clocks {
 		// k is a deadline. Rule.Done lists the events that meet it, and is empty for a report. May marks it as
 		// optional.
-		if len(k.Rule.Done) > 0 && !k.Done() && !k.May && !k.Due.Ends().IsZero() {
-			r := c.refuseUntil(k.Rule.Done[0].Event)
-			r.Clause = k.Clause
+		if len(deadline.Rule.Done) > 0 && !deadline.Done() && !deadline.May && !deadline.Due.Ends().IsZero() {
+			r := c.refuseUntil(deadline.Rule.Done[0].Event)
+			r.Clause = deadline.Clause
 			return r
 		}
 	}
@@ -196,8 +196,8 @@ func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 	if formErr != nil {
 		return e, formErr
 	}
-	// A caller may record another role's decision only by naming, in Stated, the person who made it.
-	if !c.holdsRole(who, e.By) && e.Stated == "" {
+	// A caller may record another role's decision only by naming, in DecidedBy, the person who made it.
+	if !c.holdsRole(who, e.By) && e.DecidedBy == "" {
 		return e, &Refusal{
 			Message: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"},
 			Needs:   c.officeName(e.By),

@@ -105,7 +105,7 @@ func (e *Engine) archiveCase(
 		releasable = append(releasable, ev.act)
 	}
 	// Wait until the neighbouring sites have received all of the case's acts (its entries in the replicated log).
-	if passed, err := e.Log.Passed(releasable, neighbours); err != nil || !passed {
+	if replicated, err := e.Log.Passed(releasable, neighbours); err != nil || !replicated {
 		return nil, err
 	}
 	c, err := e.replayCase(ctx, number, events)
@@ -149,7 +149,7 @@ func (c *caseState) archiveItem() (item archive.Item, err error) {
 	row := c.row(c.clocks())
 	item.Order = row.sortKey()
 	item.Tags = row.tags()
-	row.Urgent = nil
+	row.NextDeadline = nil
 	item.Summary, err = json.Marshal(row)
 	return item, err
 }
@@ -158,8 +158,8 @@ func (e *Engine) putVerified(ctx context.Context, item archive.Item) error {
 	if err := e.Vault.Put(ctx, item); err != nil {
 		return err
 	}
-	back, err := e.Vault.Get(ctx, item.Name)
-	if err == nil && !bytes.Equal(back, item.Content) {
+	readBack, err := e.Vault.Get(ctx, item.Name)
+	if err == nil && !bytes.Equal(readBack, item.Content) {
 		err = errors.New("it differs")
 	}
 	if err != nil {

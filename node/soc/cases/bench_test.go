@@ -50,7 +50,7 @@ func BenchmarkLists(b *testing.B) {
 	s := newSite(b, county, defaultPlans())
 	s.fill(10_000, ticket(), func(*change) {})
 	row := s.view(county + "-2000-1").Row
-	row.Urgent, row.Closed, row.Opened = nil, row.Opened, row.Opened.Add(-1000*day)
+	row.NextDeadline, row.Closed, row.Opened = nil, row.Opened, row.Opened.Add(-1000*day)
 	for batch := range must(strconv.Atoi(cmp.Or(os.Getenv("FENGSUI_CLOSED"), "10000"))) / 1000 {
 		items := make([]archive.Item, 1000)
 		for i := range items {

@@ -18,30 +18,30 @@ import (
 // caseState is the state of a case, derived from its events, as one site sees it at one time.
 type caseState struct {
 	*head
-	number    string
-	here      identity.Site
-	tree      *topology.Lineage
-	now       time.Time
-	guard     *clockguard.Guard
-	edition   *activeplan.Edition
-	plan      *plan.Plan // the edition's plan, with only the registers that concern this case
-	calendar  *plan.Calendar
-	directory Directory
-	mask      func(string) string
-	verify    func(Document, *Signature) error
-	messenger Messenger
-	notified  func(key string) ([]Addressee, error)
-	siteName  func(identity.Site) string
-	installed time.Time
+	number           string
+	here             identity.Site
+	tree             *topology.Lineage
+	now              time.Time
+	guard            *clockguard.Guard
+	edition          *activeplan.Edition
+	plan             *plan.Plan // the edition's plan, with only the registers that concern this case
+	calendar         *plan.Calendar
+	directory        Directory
+	mask             func(string) string
+	verify           func(Document, *Signature) error
+	messenger        Messenger
+	noticeRecipients func(key string) ([]Addressee, error)
+	siteName         func(identity.Site) string
+	installed        time.Time
 
 	allEvents []*event // all events with the case's number
 	events    []*event // the events that count, corrected and in order
 	byID      map[string]*event
 	quotaUsed map[quotaKey]int
 	evalCase  eval.Case
-	view      *eval.View
+	evaluated *eval.View
 
-	preview Reach // set only when the case is shown
+	deliveryPreview Delivery // set only when the case is shown
 }
 
 // findOpening returns the event that defines the case. Only the site in the case's number can define it.
@@ -102,7 +102,7 @@ func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Editio
 		head: h, number: number, here: e.Log.Site,
 		now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
 		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, allEvents: slices.Clone(events),
-		messenger: e.Messenger, notified: e.Notified, siteName: e.SiteName, installed: e.Installed, guard: e.Clock,
+		messenger: e.Messenger, noticeRecipients: e.NoticeRecipients, siteName: e.SiteName, installed: e.Installed, guard: e.Clock,
 	}
 	c.replay()
 	return c
@@ -158,7 +158,7 @@ func (c *caseState) replay() {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)
 		}
 	}
-	c.view = eval.Derive(c.plan, c.calendar, c.evalCase, until)
+	c.evaluated = eval.Derive(c.plan, c.calendar, c.evalCase, until)
 }
 
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
@@ -178,15 +178,15 @@ func (c *caseState) isTrusted(e *event) bool {
 		// A signature must be the signer's own, on an event that takes one. Its digest is bounded because the next
 		// approval quotes it.
 	case e.Signature != nil &&
-		(e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
+		(e.DecidedBy != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
 		return false
 	case e.What == Faulted:
 		return c.wasAbove(e.origin(), c.Site)
 	case !c.hasValidSigner(e):
 		return false
 	}
-	// The origin must be able to act for the role, unless it only records what the person named in Stated decided.
-	return e.By == "" || e.Stated != "" || c.isRoleAt(e.By, e.origin())
+	// The origin must be able to act for the role, unless it only records what the person named in DecidedBy decided.
+	return e.By == "" || e.DecidedBy != "" || c.isRoleAt(e.By, e.origin())
 }
 
 // wasAbove reports whether a is above b, or was before b was moved.

@@ -28,12 +28,12 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 // bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
 // earliest first.
 func bySoonest(a, b *Clock) int {
-	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.Again) }
+	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
 		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
 		// others. Higher ranks sort first.
 		return slices.Index([]bool{
-			!clock.isOpen(), clock.May, clock.State == Paused, deadline(clock).IsZero(), true,
+			!clock.isOpen(), clock.Optional, clock.State == Paused, deadline(clock).IsZero(), true,
 		}, true)
 	}
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
@@ -41,18 +41,18 @@ func bySoonest(a, b *Clock) int {
 
 // clocks returns all clocks that are open or have a verdict.
 func (c *caseState) clocks() []clock {
-	list, end := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
-	for _, derived := range slices.Concat(c.view.Clocks, c.view.Past, c.view.Registers) {
+	list, closing := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
+	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
 		k := c.newClock(derived)
 		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
 		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
-		if ended := earliest(derived.Ended, end.time()); k.isOpen() && !ended.IsZero() {
+		if ended := earliest(derived.Ended, closing.time()); k.isOpen() && !ended.IsZero() {
 			missed := k.State == Overdue && k.Due.Before(ended) &&
-				(end == nil || end.What != Dismissed || c.grading() != nil)
-			neverMade := derived.Ended.IsZero() && end.What == closed && k.isReport() && !k.May && !k.Due.IsZero()
+				(closing == nil || closing.What != Dismissed || c.grading() != nil)
+			neverMade := derived.Ended.IsZero() && closing.What == closed && k.isReport() && !k.Optional && !k.Due.IsZero()
 			if !missed && !neverMade {
 				continue
 			}
@@ -92,7 +92,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		Period:      derived.Period,
 		Start:       derived.Start,
 		Due:         derived.Due.Ends(),
-		May:         derived.May,
+		Optional:    derived.May,
 		Past:        derived.Done() && !derived.Ended.IsZero(),
 		Provisional: derived.Provisional(),
 		Clause:      derived.Clause,
@@ -104,7 +104,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 			lastReport = c.lastMatching(func(e *event) bool {
 				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
 			}).time()
-			k.Again = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
+			k.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
 		k.From.ZH = u.Name
@@ -113,7 +113,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		k.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
 	switch {
-	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.Again).IsZero():
+	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.NextReportDue).IsZero():
 		// the next report is due, and the first has no verdict to preserve
 		k.State, k.Start = Running, latest(derived.Start, lastReport)
 	case derived.Done():
@@ -135,32 +135,32 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 
 // evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
 // receipt, and a call by the name of the person who answered.
-func (c *caseState) evaluateMet(clock *Clock, by *event) {
+func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 	// The tolerance is the uncertainty of the system clock at the site that entered the event.
 	var tolerance time.Duration
-	if by != nil {
-		tolerance = min(by.Error.Abs(), clockSlack)
+	if metBy != nil {
+		tolerance = min(metBy.Error.Abs(), clockSlack)
 	}
-	if by != nil && by.What == reported {
-		if by.Attrs["via"] != inWriting {
-			clock.Unproven = by.Attrs["answered"] == "" && len(c.receipts(by)) == 0
-		} else if slices.ContainsFunc(by.To, func(role string) bool { return c.depthOf(role) < depth(by.origin()) }) {
-			for _, r := range c.receipts(by) {
+	if metBy != nil && metBy.What == reported {
+		if metBy.Attrs["via"] != inWriting {
+			clock.Unproven = metBy.Attrs["answered"] == "" && len(c.receipts(metBy)) == 0
+		} else if slices.ContainsFunc(metBy.To, func(role string) bool { return c.depthOf(role) < depth(metBy.origin()) }) {
+			for _, r := range c.receipts(metBy) {
 				clock.Received = earliest(clock.Received, r.At)
 			}
 			clock.Unproven = clock.Received.IsZero()
 		}
 	}
-	switch over := clock.Done.Sub(clock.Due); {
-	case clock.Due.IsZero() || clock.May:
+	switch lateness := clock.Done.Sub(clock.Due); {
+	case clock.Due.IsZero() || clock.Optional:
 		clock.State = OnTime
-	case over > tolerance:
+	case lateness > tolerance:
 		clock.State = Late
-		clock.LateBy = over
+		clock.LateBy = lateness
 	case clock.Received.After(clock.Due.Add(tolerance)):
 		clock.State = Delayed
 		clock.LateBy = clock.Received.Sub(clock.Due)
-	case over.Abs() < tolerance:
+	case lateness.Abs() < tolerance:
 		clock.State = Unclear
 	default:
 		clock.State = OnTime
@@ -202,65 +202,65 @@ func receiversOf(clock *eval.Clock) []string {
 }
 
 // showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
-func (c *caseState) showClock(who Caller, k clock) Clock {
-	switch rule := k.derived.Rule; {
-	case !k.isOpen() && k.Again.IsZero():
-	case k.approval != nil:
-		k.Offer = c.stepOf(who, k.approval).Offer
-	case k.ID == confirmClock:
-		k.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
-	case k.record != nil:
-		attrs := map[string]string{"register": c.Register, "replaces": k.record.id()}
-		k.Offer = &Offer{
-			Name:  k.What,
-			Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(k.record.Fields), Text: k.record.Text},
+func (c *caseState) showClock(who Caller, deadline clock) Clock {
+	switch rule := deadline.derived.Rule; {
+	case !deadline.isOpen() && deadline.NextReportDue.IsZero():
+	case deadline.approval != nil:
+		deadline.Offer = c.stepOf(who, deadline.approval).Offer
+	case deadline.ID == confirmClock:
+		deadline.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
+	case deadline.record != nil:
+		attrs := map[string]string{"register": c.Register, "replaces": deadline.record.id()}
+		deadline.Offer = &Offer{
+			Name:  deadline.What,
+			Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(deadline.record.Fields), Text: deadline.record.Text},
 		}
 	// A clock without a rule is a register's periodic deadline.
 	case rule == nil:
-		attrs := map[string]string{"register": k.ID}
-		if k.Period != "" {
-			attrs[string(registerOf(c.plan, k.ID).Each)] = k.Period
+		attrs := map[string]string{"register": deadline.ID}
+		if deadline.Period != "" {
+			attrs[string(registerOf(c.plan, deadline.ID).Each)] = deadline.Period
 		}
-		if oneOf(k.derived.From, c.evalCase.Units...) {
-			attrs["unit"] = k.derived.From
+		if oneOf(deadline.derived.From, c.evalCase.Units...) {
+			attrs["unit"] = deadline.derived.From
 		}
-		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Attrs: attrs}}
-	case k.isReport():
-		k.Offer = c.offer(who, Entry{
+		deadline.Offer = &Offer{Name: deadline.What, Entry: Entry{What: Recorded, Attrs: attrs}}
+	case deadline.isReport():
+		deadline.Offer = c.offer(who, Entry{
 			What:  reported,
-			By:    k.derived.From,
-			To:    receiversOf(&k.derived),
-			Attrs: map[string]string{"via": cmp.Or(k.derived.Via, byPhone)},
+			By:    deadline.derived.From,
+			To:    receiversOf(&deadline.derived),
+			Attrs: map[string]string{"via": cmp.Or(deadline.derived.Via, byPhone)},
 		})
 	default:
 		in := entryOf(rule.Done[0])
-		in.To = k.derived.To
+		in.To = deadline.derived.To
 		if in.What != retested { // the party that made a fix does not retest it
-			in.By = cmp.Or(in.By, k.derived.From)
+			in.By = cmp.Or(in.By, deadline.derived.From)
 		}
-		k.Offer = c.offer(who, in)
+		deadline.Offer = c.offer(who, in)
 	}
-	if who.Staff && k.isReport() {
-		k.Receipts = c.acknowledgements(who, &k.derived)
+	if who.Staff && deadline.isReport() {
+		deadline.Receipts = c.acknowledgements(who, &deadline.derived)
 	}
-	if rule := k.derived.Rule; rule != nil && k.isOpen() {
+	if rule := deadline.derived.Rule; rule != nil && deadline.isOpen() {
 		if rule.Extend != nil {
-			k.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": k.ID}})
+			deadline.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": deadline.ID}})
 		} else if len(rule.SetBy) > 0 {
-			k.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
+			deadline.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}
 	}
-	return k.Clock
+	return deadline.Clock
 }
 
-// conduct counts the reports of a case by responsible party.
-func (c *caseState) conduct(clocks []clock) (list []Conduct) {
-	countsFor := func(role string) *Conduct {
-		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}
+// reportingStats counts the reports of a case by responsible party.
+func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
+	countsFor := func(role string) *ReportingStats {
+		key := ReportingStats{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}
 		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
-		i := slices.IndexFunc(list, func(conduct Conduct) bool {
+		i := slices.IndexFunc(list, func(conduct ReportingStats) bool {
 			return conduct.Site == key.Site && conduct.Who == key.Who
 		})
 		if i < 0 {
@@ -269,7 +269,7 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 		return &list[i]
 	}
 	for _, k := range clocks {
-		if !k.isReport() || k.May || k.Due.IsZero() {
+		if !k.isReport() || k.Optional || k.Due.IsZero() {
 			continue
 		}
 		switch k.State {
@@ -295,7 +295,7 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 
 // ancestor returns the ancestor of s at the given depth. A site code has two digits per level, padded with zeros to six
 // digits.
-func ancestor(s identity.Site, at int) identity.Site {
-	prefix := s.Prefix()[:2*min(max(at, 0), depth(s))]
+func ancestor(s identity.Site, targetDepth int) identity.Site {
+	prefix := s.Prefix()[:2*min(max(targetDepth, 0), depth(s))]
 	return identity.Site(prefix + strings.Repeat("0", max(0, 2*countyDepth-len(prefix))))
 }

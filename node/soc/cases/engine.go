@@ -36,48 +36,48 @@ type Tree struct {
 
 // Notice is a notification for people of this site.
 type Notice struct {
-	Key    string // idempotency key
-	Case   Row
-	Clock  bool // the notice is about a deadline
-	Title  Word
-	Roles  []string
-	Units  []string
-	Duty   bool // for the officer on duty
-	Leader bool // for the leader on duty
-	Urgent bool
+	Key           string // idempotency key
+	Case          Row
+	IsDeadline    bool // the notice is about a deadline
+	Title         Word
+	Roles         []string
+	Units         []string
+	ToDutyOfficer bool // for the officer on duty
+	Leader        bool // for the leader on duty
+	Urgent        bool
 
-	Analyst  bool        // for the analyst on duty
-	Everyone bool        // for all people of the Units, not only their contacts
-	People   []Addressee // individual recipients
-	Text     string      // replaces the case's number, title and link
-	Left     string      // time left until the deadline: plan.HalfLeft or plan.NoneLeft
+	ToDutyAnalyst bool        // for the analyst on duty
+	ToWholeUnits  bool        // for all people of the Units, not only their contacts
+	People        []Addressee // individual recipients
+	Text          string      // replaces the case's number, title and link
+	TimeLeft      string      // time left until the deadline: plan.HalfLeft or plan.NoneLeft
 }
 
 // Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName,
 // Installed, Sign, Verify and SignReceipt are required.
 type Config struct {
-	Log         *acts.Log // must keep its acts permanently
-	Clock       *clockguard.Guard
-	Plans       *activeplan.Service
-	Vault       *archive.Vault
-	Directory   Directory
-	Lineage     *topology.Lineage
-	Tree        func() (Tree, error)
-	IsLeader    func() bool
-	Restored    func() (time.Time, error) // when the site was last restored; zero if never
-	Settle      func(context.Context)     // blocks until this node has applied all of its site's commits
-	Offset      func() time.Duration      // offset of this site's clock from its parent's
-	Mask        func(text string) string
-	Alerts      func(ctx context.Context, group string) (Hop, identity.Site, error)
-	Notify      func(context.Context, []Notice) error
-	Messenger   Messenger
-	Notified    func(key string) ([]Addressee, error) // returns the recipients of a notice
-	Groups      func(context.Context, GroupQuery) ([]Hop, error)
-	SiteName    func(identity.Site) string // returns "" if the name is unknown
-	Installed   time.Time                  // when this site was installed; registers have no deadlines before that
-	Sign        func(ctx context.Context, who Caller, document Document) (Signature, error)
-	Verify      func(Document, *Signature) error
-	SignReceipt func(receipt []byte) ([]byte, error) // signs on behalf of the site
+	Log              *acts.Log // must keep its acts permanently
+	Clock            *clockguard.Guard
+	Plans            *activeplan.Service
+	Vault            *archive.Vault
+	Directory        Directory
+	Lineage          *topology.Lineage
+	Tree             func() (Tree, error)
+	IsLeader         func() bool
+	Restored         func() (time.Time, error) // when the site was last restored; zero if never
+	WaitApplied      func(context.Context)     // blocks until this node has applied all of its site's commits
+	ClockOffset      func() time.Duration      // offset of this site's clock from its parent's
+	Mask             func(text string) string
+	Alerts           func(ctx context.Context, group string) (Hop, identity.Site, error)
+	Notify           func(context.Context, []Notice) error
+	Messenger        Messenger
+	NoticeRecipients func(key string) ([]Addressee, error) // returns the recipients of a notice
+	Groups           func(context.Context, GroupQuery) ([]Hop, error)
+	SiteName         func(identity.Site) string // returns "" if the name is unknown
+	Installed        time.Time                  // when this site was installed; registers have no deadlines before that
+	Sign             func(ctx context.Context, who Caller, document Document) (Signature, error)
+	Verify           func(Document, *Signature) error
+	SignReceipt      func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }
 
 // Engine manages the cases of a site on one of its nodes.
@@ -221,7 +221,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff {
-		if err := c.previewReach(); err != nil { // the case must be shown anyway
+		if err := c.previewDelivery(); err != nil { // the case must be shown anyway
 			e.Log.Logger.Warn("cannot tell whom a ticket would reach", "case", number, "error", err)
 		}
 	}
@@ -236,9 +236,9 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN},
 			maxArchiveRowsPerPage, func(r *Row) bool {
 				if r.Outcome == "" {
-					v.Like = append(v.Like, *r)
+					v.SimilarCases = append(v.SimilarCases, *r)
 				}
-				return len(v.Like) < similarCasesMax
+				return len(v.SimilarCases) < similarCasesMax
 			})
 	}
 	return v, err
@@ -246,22 +246,22 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 
 // Document returns a printable document of a case. which is the name of a form for a draft, or the ID of an event for a
 // report or an approval.
-func (e *Engine) Document(ctx context.Context, who Caller, number, which string) (Document, error) {
+func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID string) (Document, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {
 		return Document{}, err
 	}
 	v := c.show(who, nil)
-	if i := slices.IndexFunc(v.Reports, func(r Report) bool { return r.ID == which }); i >= 0 {
+	if i := slices.IndexFunc(v.Reports, func(r Report) bool { return r.ID == formOrEventID }); i >= 0 {
 		return c.document(v.Reports[i]), nil
 	}
-	if approval := c.byID[which]; approval != nil && who.Staff && takesSignature(approval.What) {
+	if approval := c.byID[formOrEventID]; approval != nil && who.Staff && takesSignature(approval.What) {
 		doc := c.documentToSign(approval)
 		doc.Approvals = []Step{c.stepOf(who, approval)}
 		return doc, nil
 	}
 	for _, f := range v.Forms {
-		if !oneOf(which, f.Name.ZH, f.Name.EN) {
+		if !oneOf(formOrEventID, f.Name.ZH, f.Name.EN) {
 			continue
 		}
 		text, _ := c.finalText(f.Fields, nil)
@@ -270,7 +270,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 			At:        c.now,
 			Site:      c.here,
 			Who:       who.Person,
-			Fields:    inFormOrder(c.form(which), text),
+			Fields:    inFormOrder(c.form(formOrEventID), text),
 			Approvals: f.Approvals,
 		})
 		for _, o := range f.Send {
@@ -280,7 +280,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 		doc.Draft = true
 		return doc, nil
 	}
-	return Document{}, fmt.Errorf("%w: %s has no official document %q", ErrUnknown, number, which)
+	return Document{}, fmt.Errorf("%w: %s has no official document %q", ErrUnknown, number, formOrEventID)
 }
 
 // Vocabulary returns the terms of a case's plan, or of the plan in force if number is empty.

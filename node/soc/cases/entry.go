@@ -45,7 +45,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 		At:   c.eventTime(in.At),
 	}
 	e.Text = strings.TrimSpace(in.Text)
-	e.Stated = strings.TrimSpace(in.Stated)
+	e.DecidedBy = strings.TrimSpace(in.DecidedBy)
 	if !c.supportsEvent(e.What) {
 		return nil, invalidf("%q is nothing that can happen in this %s", in.What, c.Kind)
 	}
@@ -72,7 +72,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 			return !oneOf(key, "task", "sm3", "via", "answered", "event")
 		})
 		e.At = c.eventTime(time.Time{})
-		e.Stated = ""
+		e.DecidedBy = ""
 		if !c.isPermitted(who, e) {
 			return nil, staffOnly()
 		}
@@ -81,7 +81,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 		return nil, err
 	}
 	c.fillDefaults(who, e)
-	e.Deliver = c.shouldForward(who, e)
+	e.ForwardToUnits = c.shouldForward(who, e)
 	for _, key := range requiredAttrs[e.What] {
 		if key == "text" && e.Text == "" || key != "text" && e.Attrs[key] == "" {
 			return nil, invalidf("%q wants its %s", e.What, key)
@@ -232,10 +232,10 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 		e.At = c.eventTime(time.Time{})
 		if approval := c.byID[e.Attrs["event"]]; approval != nil {
 			e.By = approval.By
-			e.Stated = ""
+			e.DecidedBy = ""
 		}
 	case extended:
-		for _, k := range c.view.Clocks {
+		for _, k := range c.evaluated.Clocks {
 			if k.Rule.Extend != nil && !k.Done() {
 				setDefault("clock", k.ID)
 			}
@@ -263,7 +263,7 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 // requires the report's channel to one that accepts any channel.
 func (c *caseState) fillReportParties(who Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
-		for _, k := range c.view.Clocks {
+		for _, k := range c.evaluated.Clocks {
 			if k.Done() || len(k.Rule.Done) > 0 || k.Via != via || len(e.To) > 0 && !oneOf(e.To[0], k.To...) {
 				continue
 			}
@@ -326,11 +326,11 @@ func (c *caseState) checkTargets(e *event) error {
 
 // checkCorrection checks the fields and the time of a correction. The fields are checked only if the corrected event,
 // other, is one of this site's.
-func (c *caseState) checkCorrection(e, other *event, isOwn bool) error {
+func (c *caseState) checkCorrection(e, target *event, isOwn bool) error {
 	for key := range e.Attrs {
-		if isOwn && !oneOf(key, "event", "reason") && !c.isCorrectable(other, key) {
+		if isOwn && !oneOf(key, "event", "reason") && !c.isCorrectable(target, key) {
 			return invalidf("the %.60s of %q cannot be corrected: enter it anew, or send a new version", key,
-				other.What)
+				target.What)
 		}
 	}
 	if at, given := parseDueTime(e.Attrs["at"], c.plan.Zone); given && at.At.After(c.now) {

@@ -54,12 +54,12 @@ type head struct {
 // texts holds the user input of an event.
 type texts struct {
 	Text string `json:"text,omitempty"`
-	// Stated names the person whose decision the writer records on their behalf.
-	Stated    string            `json:"stated,omitempty"`
+	// DecidedBy names the person whose decision the writer records on their behalf.
+	DecidedBy string            `json:"stated,omitempty"`
 	Informant string            `json:"informant,omitempty"`
 	Attrs     map[string]string `json:"said,omitempty"`
 	Fields    map[string]string `json:"fields,omitempty"`
-	People    []Recipient       `json:"people,omitempty"` // set with Reach; like Informant, it never leaves the site
+	People    []Recipient       `json:"people,omitempty"` // set with Delivery; like Informant, it never leaves the site
 }
 
 // event is the body of an act. Its JSON names are part of the storage format.
@@ -73,19 +73,19 @@ type event struct {
 	Who   Person        `json:"who,omitzero"`
 	Unit  string        `json:"unit,omitempty"` // the unit whose user entered it
 	texts
-	Unmasked      []byte       `json:"unmasked,omitempty"` // the original texts, encrypted with its site's key
-	Head          *head        `json:"head,omitempty"`
-	Hop           *Hop         `json:"hop,omitempty"`
-	File          *File        `json:"file,omitempty"`
-	Units         []Unit       `json:"units,omitempty"`  // the units to which a site has delivered
-	Merged        []string     `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
-	Signature     *Signature   `json:"signature,omitempty"`
-	Basis         basis        `json:"basis,omitzero"`
-	SiteSignature []byte       `json:"voucher,omitempty"` // set on a receipt
-	Reach         *reachReport `json:"reach,omitempty"`   // set on a ticket's receipt
-	JobKey        string       `json:"chore,omitempty"`   // the job that this event marks as done
-	Deliver       bool         `json:"deliver,omitempty"` // its site forwards it to the units that it names
-	Seal          *seal        `json:"seal,omitempty"`    // set on a closing event
+	Unmasked       []byte          `json:"unmasked,omitempty"` // the original texts, encrypted with its site's key
+	Head           *head           `json:"head,omitempty"`
+	Hop            *Hop            `json:"hop,omitempty"`
+	File           *File           `json:"file,omitempty"`
+	Units          []Unit          `json:"units,omitempty"`  // the units to which a site has delivered
+	Merged         []string        `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
+	Signature      *Signature      `json:"signature,omitempty"`
+	Basis          basis           `json:"basis,omitzero"`
+	SiteSignature  []byte          `json:"voucher,omitempty"` // set on a receipt
+	Delivery       *deliveryReport `json:"reach,omitempty"`   // set on a ticket's receipt
+	JobKey         string          `json:"chore,omitempty"`   // the job that this event marks as done
+	ForwardToUnits bool            `json:"deliver,omitempty"` // its site forwards it to the units that it names
+	Seal           *seal           `json:"seal,omitempty"`    // set on a closing event
 
 	act       acts.Act     // without its body
 	usage     storageUsage // set if a unit of this site entered it
@@ -145,10 +145,10 @@ func (e *Engine) encode(ev event) ([]byte, error) {
 
 func (e *Engine) maskTexts(t texts) texts {
 	out := texts{
-		Text:   e.Mask(t.Text),
-		Stated: e.Mask(t.Stated),
-		Attrs:  maps.Clone(t.Attrs),
-		Fields: maps.Clone(t.Fields),
+		Text:      e.Mask(t.Text),
+		DecidedBy: e.Mask(t.DecidedBy),
+		Attrs:     maps.Clone(t.Attrs),
+		Fields:    maps.Clone(t.Fields),
 	}
 	for key, v := range t.Attrs {
 		// These attributes hold IDs and digests. They are not masked, because their digits may look like a telephone
@@ -178,7 +178,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		}
 	} else if ev.Unit != "" {
 		ev.usage.events = int64(len(a.Body))
-		if ev.File != nil && ev.File.Here {
+		if ev.File != nil && ev.File.StoredHere {
 			ev.usage.files = ev.File.Bytes
 		}
 	}

@@ -45,8 +45,8 @@ func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(conten
 
 func (u Upload) check() (*File, error) {
 	// Here means that this site stores the content. Otherwise only the digest and size are recorded.
-	f := &File{SM3: u.SM3, Bytes: u.Bytes, Here: len(u.Content) > 0}
-	if f.Here {
+	f := &File{SM3: u.SM3, Bytes: u.Bytes, StoredHere: len(u.Content) > 0}
+	if f.StoredHere {
 		f.SM3 = sm3Of(u.Content)
 		f.Bytes = int64(len(u.Content))
 	}
@@ -62,7 +62,7 @@ func (u Upload) check() (*File, error) {
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
 	case !oneOf(u.SM3, "", f.SM3):
 		return nil, invalidf("%s has the digest %s, not the one given", u.Name, f.SM3)
-	case f.Here && !bytes.HasPrefix(u.Content, []byte(magicNumbers[strings.ToLower(path.Ext(u.Name))])):
+	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(magicNumbers[strings.ToLower(path.Ext(u.Name))])):
 		return nil, invalidf("%s is not what its name says: if it is a sample, let the name end in .bin", u.Name)
 	}
 	return f, nil
@@ -124,14 +124,14 @@ func (c *caseState) files(who Caller) (list []File) {
 		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
 		if f := e.File; f != nil {
 			list = append(list, File{
-				Name:  e.Attrs["name"],
-				SM3:   f.SM3,
-				Bytes: f.Bytes,
-				Text:  e.Text,
-				At:    e.At,
-				Who:   e.Who,
-				Site:  e.origin(),
-				Here:  f.Here && e.origin() == c.here,
+				Name:       e.Attrs["name"],
+				SM3:        f.SM3,
+				Bytes:      f.Bytes,
+				Text:       e.Text,
+				At:         e.At,
+				Who:        e.Who,
+				Site:       e.origin(),
+				StoredHere: f.StoredHere && e.origin() == c.here,
 			})
 		}
 	}
@@ -159,7 +159,7 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		return Upload{}, err
 	}
 	for _, added := range c.ownFiles() {
-		if added.File.SM3 != sm3 || !added.File.Here || !c.canRead(who, added) {
+		if added.File.SM3 != sm3 || !added.File.StoredHere || !c.canRead(who, added) {
 			continue
 		}
 		content, _, err := e.readFileContent(c.fileKey(sm3))

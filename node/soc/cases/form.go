@@ -65,7 +65,7 @@ func (c *caseState) formOf(e *event) *plan.Form {
 // draft returns this site's text of a form, as it would be sent with an event. Values taken from the case are frozen
 // from the first approval until the case is regraded or corrected. Otherwise a task completed elsewhere would
 // invalidate the signatures.
-func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
+func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
 	for _, e := range c.events {
@@ -96,7 +96,7 @@ func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 	for i, field := range f.Fields {
 		fields[i].Name = field.Name
 		if fields[i].Version == 0 {
-			fields[i].Value = cmp.Or(frozen[field.Name], c.fieldValue(field.From, with), fields[i].Value)
+			fields[i].Value = cmp.Or(frozen[field.Name], c.fieldValue(field.From, sentWith), fields[i].Value)
 			fields[i].Source = field.From
 		}
 	}
@@ -106,7 +106,7 @@ func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 var severities = map[int]string{1: "危急", 2: "高危", 3: "中危", 4: "低危"}
 
 // fieldValue returns the value of a form field from the named source in the case. Documents are in Chinese.
-func (c *caseState) fieldValue(from string, with *event) string {
+func (c *caseState) fieldValue(source string, sentWith *event) string {
 	var parts []string
 	add := func(texts ...string) {
 		for _, text := range texts {
@@ -117,7 +117,7 @@ func (c *caseState) fieldValue(from string, with *event) string {
 	}
 	// The plan names each source in Chinese as subject.attribute. The subjects are 资产 (asset), 事件 (incident), 预警
 	// (warning), 任务 (task), 告警 (alert) and 经过 (timeline).
-	switch from {
+	switch source {
 	case "资产.单位":
 		add(c.Unit.Name)
 	case "资产.部署位置":
@@ -133,23 +133,23 @@ func (c *caseState) fieldValue(from string, with *event) string {
 	case "事件.等级":
 		add(cmp.Or(c.level().printed(), severities[c.Severity]))
 	case "预警.级别":
-		if colour, ok := c.plan.Colour(cmp.Or(with.Attrs["colour"], c.nextColour().EN)); ok {
+		if colour, ok := c.plan.Colour(cmp.Or(sentWith.Attrs["colour"], c.nextColour().EN)); ok {
 			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).printed())
 		}
 	case "预警.起始":
 		add(c.formatMinute(earliest(c.first(warningIssued).time(), c.now)))
 	case "预警.发布机关":
-		add(c.officeName(cmp.Or(with.By, c.issuer())).ZH)
+		add(c.officeName(cmp.Or(sentWith.By, c.issuer())).ZH)
 	case "任务.已完成", "任务.全部":
 		for _, t := range c.tasks("") {
-			if from == "任务.全部" || !t.Done.IsZero() {
-				add(t.Do.ZH)
+			if source == "任务.全部" || !t.Done.IsZero() {
+				add(t.Description.ZH)
 			}
 		}
 	case "告警.目标":
 		add(c.Address)
 	case "告警.来源":
-		for _, hop := range c.path() {
+		for _, hop := range c.attackPath() {
 			if hop.Source != c.Address {
 				add(hop.Source)
 			} else if hop.Asset == "" { // the victim is replying or connecting outward
@@ -160,11 +160,11 @@ func (c *caseState) fieldValue(from string, with *event) string {
 			add("无")
 		}
 	case "告警", "经过.攻击路径":
-		for _, hop := range c.path() {
+		for _, hop := range c.attackPath() {
 			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.How), " → "))
 		}
 	default:
-		if name, ok := strings.CutPrefix(from, "经过."); ok {
+		if name, ok := strings.CutPrefix(source, "经过."); ok {
 			add(c.formatMinute(c.first(c.plan.StoredName("event", name)).time()))
 		}
 	}
@@ -263,7 +263,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		e.By = next.Who
 		// An approver who changes the text while approving it would be approving their own words.
 		if unchanged, _ := c.finalText(c.draft(f, e),
-			nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
+			nil); e.DecidedBy == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
 			return selfApprovalRefusal()
 		}
 		return nil
@@ -277,21 +277,21 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 // given text.
 func (c *caseState) approvals(
 	f *plan.Form, site identity.Site, text map[string]string,
-) (steps []plan.Sign, given []*event) {
+) (steps []plan.Sign, taken []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
 		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})
 	for _, s := range steps {
 		e := c.lastMatching(func(e *event) bool {
 			return e.What == DocumentApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) &&
-				!oneOf(e, given...)
+				!oneOf(e, taken...)
 		})
 		if e == nil {
 			break
 		}
-		given = append(given, e)
+		taken = append(taken, e)
 	}
-	return steps, given
+	return steps, taken
 }
 
 func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
@@ -416,7 +416,7 @@ func (c *caseState) report(e *event) Report {
 func (c *caseState) document(r Report) Document {
 	doc := Document{Report: r, Case: c.row(c.clocks())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
-		doc.Path = c.path()
+		doc.Path = c.attackPath()
 		doc.Vulnerabilities = c.vulnerabilities()
 	}
 	for _, t := range c.plan.Texts {

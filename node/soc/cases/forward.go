@@ -24,7 +24,7 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	}
 	// Some deadline of the plan must require this role to report to all of these units. For a unit's user it must still
 	// be open.
-	return e.What == reported && slices.ContainsFunc(c.view.Clocks, func(clock eval.Clock) bool {
+	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
 		return clock.From == e.By && (who.Staff || !clock.Done()) &&
 			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, clock.To...) })
 	})
@@ -34,7 +34,7 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 // Drills are not forwarded, because they concern only their participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
-		if e.origin() != c.here || !e.Deliver && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
+		if e.origin() != c.here || !e.ForwardToUnits && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
 		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
@@ -42,7 +42,7 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 		case UsersWarned:
 			n.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
 			n.Units = []string{c.Unit.ID}
-			n.Everyone = true
+			n.ToWholeUnits = true
 			n.Urgent = true
 		case reported:
 			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+
@@ -91,7 +91,7 @@ func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Ackn
 			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
 		}); e != nil {
 			a.At = e.At
-			a.Who = cmp.Or(e.Attrs["answered"], e.Who.Full, e.Who.Name)
+			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
 		} else {
 			a.Offer = c.offer(who, Entry{
 				What:  Receipted,

@@ -83,7 +83,7 @@ func TestALiarSignsForNoOtherTier(t *testing.T) {
 		home.lie(n, copies(1, event{
 			What:      approved,
 			By:        "vice mayor in charge",
-			texts:     texts{Stated: "副市长"},
+			texts:     texts{DecidedBy: "副市长"},
 			Signature: &Signature{},
 		})...)
 		home.lie(n,
@@ -137,7 +137,7 @@ func TestAUnitLeavesRoomInTheLedger(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		full, n := home.open(ticket()), home.open(ticket())
 		home.lie(full,
-			copies(16, event{What: fileAdded, Unit: "archives", File: &File{Here: true, Bytes: FileBytesMax}})...)
+			copies(16, event{What: fileAdded, Unit: "archives", File: &File{StoredHere: true, Bytes: FileBytesMax}})...)
 		proof := Upload{Name: "a", Content: []byte("a")}
 		_, err := home.Attach(t.Context(), archives, n, proof)
 		is(t, "true", strings.Contains(fmt.Sprint(err), "its share"))

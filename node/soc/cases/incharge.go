@@ -48,7 +48,7 @@ func (c *caseState) handoverJobs() (list []job) {
 		list = append(list, job{key: "body/" + e.id(), notice: n})
 	}
 	grading := c.grading()
-	for _, d := range c.view.Duties {
+	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
 			n := c.noticeFor(c.renameLeadingOffice(Word{d.ZH, d.EN}), role)
 			list = append(list, job{key: "handler/" + grading.id() + "/" + d.EN, notice: n})

@@ -39,7 +39,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 			v.clock("report.call-party").Unproven)
 		above.enter(analyst, n, v.Reports[0].Offer.Entry)
 		sent := home.view(n).Reports[0]
-		is(t, "440100 黄伟 huang", sent.Receipts[0].Site, sent.Receipts[1].Who.Full,
+		is(t, "440100 黄伟 huang", sent.Receipts[0].Site, sent.Receipts[1].Who.FullName,
 			string(sent.Approvals[1].Signature.Proof))
 
 		paper.Fields = map[string]string{"危害程度": "数据库被查询"}
@@ -52,7 +52,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 
 		above.approve(n)
 		home.enter(officer, n, entry(TaskAdded, "needs", "留存证据").saying("清除后门"))
-		clean := find(home.view(n).Tasks, func(t Task) bool { return t.Do.ZH == "清除后门" }).Offer
+		clean := find(home.view(n).Tasks, func(t Task) bool { return t.Description.ZH == "清除后门" }).Offer
 		is(t, "前序步骤未完成：留存证据", clean.Refusal.Chinese())
 		home.refuses(officer, n, entry("恢复系统"), "evidence not taken")
 		home.enter(officer, n, entry("留存证据"), clean.Entry, entry("恢复系统"), entry(disposed))
@@ -67,11 +67,11 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 
 		above.enter(officer, n, entry(Faulted, "finding", "withheld", "reason", "早已知情"))
 		var conduct []string
-		for _, c := range must(above.Conduct(t.Context(), officer, Filter{})) {
+		for _, c := range must(above.ReportingStats(t.Context(), officer, Filter{})) {
 			conduct = append(conduct, fmt.Sprint(c.Who.ZH, c.OnTime, c.Late, c.Missing, c.Withheld))
 		}
 		is(t, "[县委办公室0 1 1 0 档案馆0 0 1 1 县政府2 0 0 0]", conduct)
-		is(t, n+" 0", home.view(home.incident()).Like[0].Number, above.IgnoredEvents()+home.IgnoredEvents())
+		is(t, n+" 0", home.view(home.incident()).SimilarCases[0].Number, above.IgnoredEvents()+home.IgnoredEvents())
 	})
 }
 
@@ -100,7 +100,7 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 		home.refuses(officer, n, sign.stated("梁海燕"), "not yours")
 		above.enter(analyst, n, sign)
 		step := home.view(n).Chains[0].Steps[2]
-		is(t, "梁海燕 黄伟 false 联系不上", step.Stated, step.Who.Full, step.Unsigned, home.view(n).line(Noted).Text)
+		is(t, "梁海燕 黄伟 false 联系不上", step.DecidedBy, step.Who.FullName, step.Unsigned, home.view(n).line(Noted).Text)
 		is(t, string(must(json.Marshal(home.view(n).Row))), string(must(json.Marshal(above.view(n).Row))))
 
 		home.enter(officer, n, entry(regraded, "level", "II"))
@@ -243,7 +243,7 @@ func TestADrillBesideALiveIncident(t *testing.T) {
 		pass(time.Second)
 		is(t, "["+live+"] ["+drill+"] above", above.list(officer, Filter{}), above.list(officer, Filter{Drill: true}),
 			home.view(drill).Source)
-		is(t, "[{440106 {档案馆 档案馆} 1 0 0 0 0 0 []}] []", must(above.Conduct(t.Context(), officer, Filter{})),
+		is(t, "[{440106 {档案馆 档案馆} 1 0 0 0 0 0 []}] []", must(above.ReportingStats(t.Context(), officer, Filter{})),
 			must(above.Due(t.Context(), officer, Filter{})))
 		is(t, "true", home.told(drill + "/due")[0].Case.Drill)
 	})
@@ -299,13 +299,13 @@ func TestOffersHold(t *testing.T) {
 					}
 				}
 				o := find(append(offers, v.Offers...), func(o Offer) bool {
-					return o.Refusal == nil && oneOf(cmp.Or(o.Ask...), "", "answered") && !taken[fmt.Sprint(o.Entry)]
+					return o.Refusal == nil && oneOf(cmp.Or(o.Prompts...), "", "answered") && !taken[fmt.Sprint(o.Entry)]
 				})
 				if taken[fmt.Sprint(o.Entry)] = true; o.Entry.What == "" {
 					break
 				}
-				if o.Foreign {
-					o.Entry.Stated = "来电"
+				if o.OnBehalf {
+					o.Entry.DecidedBy = "来电"
 				}
 				s.enter(officer, n, o.Entry)
 			}

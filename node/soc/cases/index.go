@@ -13,28 +13,28 @@ import (
 
 // indexEntry is a node's in-memory state of a case that is in the ledger.
 type indexEntry struct {
-	number    string
-	events    []*event  // only appended to or replaced, never modified
-	row       *Row      // nil if the case is not shown at this site
-	order     string    // sort key of the row
-	next      time.Time // when the case next changes without a new event
-	heapIndex int       // index in the dueHeap; -1 if not in it
-	retryAt   time.Time // its jobs are not retried before this time
-	ignored   int
+	number        string
+	events        []*event  // only appended to or replaced, never modified
+	row           *Row      // nil if the case is not shown at this site
+	sortKey       string    // sort key of the row
+	next          time.Time // when the case next changes without a new event
+	heapIndex     int       // index in the dueHeap; -1 if not in it
+	retryAt       time.Time // its jobs are not retried before this time
+	ignoredEvents int
 }
 
 // index follows the act log. Idle cases cost nothing, because only the earliest due time is examined.
 type index struct {
-	mu              ctxMutex
-	after, released uint64 // how far the log has been read
-	calendar        *plan.Calendar
-	clock           clockWatch
-	entries         map[string]*indexEntry
-	stale           map[*indexEntry]bool // entries whose rows must be recomputed
-	pending         map[*indexEntry]bool // entries with jobs for the leader
-	queue           dueHeap
-	highest         map[string]int          // this site's highest case number in each series
-	unitUsage       map[string]storageUsage // by unit
+	mu                          ctxMutex
+	readPosition, releasedCount uint64 // how far the log has been read
+	calendar                    *plan.Calendar
+	clock                       clockWatch
+	entries                     map[string]*indexEntry
+	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
+	pending                     map[*indexEntry]bool // entries with jobs for the leader
+	queue                       dueHeap
+	highest                     map[string]int          // this site's highest case number in each series
+	unitUsage                   map[string]storageUsage // by unit
 }
 
 func newIndex() index {
@@ -50,20 +50,20 @@ func newIndex() index {
 
 // withIndex calls use with the index locked and holding all events that this node has.
 func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
-	x := &e.index
-	if err := x.mu.lock(ctx); err != nil {
+	idx := &e.index
+	if err := idx.mu.lock(ctx); err != nil {
 		return err
 	}
-	defer x.mu.unlock()
-	x.released, err = e.Log.Released(x.released, x.dropArchived)
+	defer idx.mu.unlock()
+	idx.releasedCount, err = e.Log.Released(idx.releasedCount, idx.dropArchived)
 	if err != nil {
 		return err
 	}
-	x.after, err = e.Log.Follow(x.after, isEventTopic, e.indexAct)
+	idx.readPosition, err = e.Log.Follow(idx.readPosition, isEventTopic, e.indexAct)
 	if err != nil {
 		return err
 	}
-	use(x)
+	use(idx)
 	return nil
 }
 
@@ -106,23 +106,23 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 }
 
 func (e *Engine) indexAct(a acts.Act) {
-	x, number := &e.index, a.Case.Key
+	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
 	if err != nil { // the event is ignored, but the next writer must still have seen it
 		a.Body = nil
 		ev = &event{act: a}
 	}
-	entry := x.entries[number]
+	entry := idx.entries[number]
 	if entry == nil {
 		entry = &indexEntry{number: number, heapIndex: -1}
-		x.entries[number] = entry
+		idx.entries[number] = entry
 	}
 	entry.events = append(entry.events, ev)
 	entry.retryAt = time.Time{}
-	x.stale[entry] = true
-	x.addUsage(ev, 1)
+	idx.stale[entry] = true
+	idx.addUsage(ev, 1)
 	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
-		x.highest[series] = max(x.highest[series], n)
+		idx.highest[series] = max(idx.highest[series], n)
 	}
 }
 
@@ -150,35 +150,35 @@ func (i *index) dropArchived(held func(place uint64) bool) {
 
 // refresh recomputes a case's row and next due time.
 func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
-	x := &e.index
-	delete(x.pending, entry)
+	idx := &e.index
+	delete(idx.pending, entry)
 	c, err := e.replayCase(ctx, entry.number, entry.events)
 	if err != nil { // the rest of the case may be in a part of the archive that this node has not read yet
 		if !errors.Is(err, ErrUnknown) {
 			e.Log.Logger.Error("a case cannot be shown", "case", entry.number, "error", err)
 		}
-		x.schedule(entry, time.Now().Add(archiveRetryDelay))
+		idx.schedule(entry, time.Now().Add(archiveRetryDelay))
 		return
 	}
-	if n := len(c.allEvents) - len(c.events); n > entry.ignored {
+	if n := len(c.allEvents) - len(c.events); n > entry.ignoredEvents {
 		e.Log.Logger.Warn(
 			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
 			"case", entry.number, "events", n)
-		e.ignored.Add(uint64(n - entry.ignored))
-		entry.ignored = n
+		e.ignored.Add(uint64(n - entry.ignoredEvents))
+		entry.ignoredEvents = n
 	}
 	clocks := c.clocks()
 	if c.concerns(c.here) {
 		entry.row = new(c.row(clocks))
-		entry.order = entry.row.sortKey()
+		entry.sortKey = entry.row.sortKey()
 	}
 	due, next := c.dueJobs(clocks)
 	if len(due) > 0 && entry.retryAt.After(c.now) {
 		next = earliest(next, entry.retryAt)
 	} else if len(due) > 0 {
-		x.pending[entry] = true
+		idx.pending[entry] = true
 	}
-	x.schedule(entry, next)
+	idx.schedule(entry, next)
 }
 
 func (i *index) schedule(entry *indexEntry, next time.Time) {

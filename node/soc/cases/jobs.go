@@ -17,9 +17,9 @@ type job struct {
 	key string
 	at  time.Time // zero: immediately
 
-	sent    *event  // if set, check the delivery of this event's notice
-	receipt *event  // if set, enter this receipt
-	notice  *Notice // if set, send this notice; if all three are nil, archive the case
+	checkDeliveryOf *event  // if set, check the delivery of this event's notice
+	receipt         *event  // if set, enter this receipt
+	notice          *Notice // if set, send this notice; if all three are nil, archive the case
 }
 
 // isDue reports whether a job's time has come. A jump of the system clock alone makes nothing overdue, but a case that
@@ -51,7 +51,7 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	var all []job
 	if c.concerns(c.here) {
 		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
-			c.reachJobs(done), c.recordJobs(clocks))
+			c.deliveryCheckJobs(done), c.recordJobs(clocks))
 		for _, k := range clocks {
 			all = append(all, c.reminderJobs(k)...)
 			if k.isOpen() && !k.Due.IsZero() {
@@ -79,7 +79,7 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 // noticeFor returns a notice for the holders of the given roles at this site, and for the officer on duty, who stands
 // in for the offices.
 func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
-	n := &Notice{Title: title, Duty: len(roles) == 0}
+	n := &Notice{Title: title, ToDutyOfficer: len(roles) == 0}
 	for _, role := range roles {
 		switch {
 		case oneOf(role, c.evalCase.Units...):
@@ -88,9 +88,9 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 			n.Units = []string{c.Unit.ID}
 		case c.isOffice(role) && c.isRoleAt(role, c.here):
 			n.Roles = append(n.Roles, role)
-			n.Duty = true
+			n.ToDutyOfficer = true
 		default:
-			n.Duty = true
+			n.ToDutyOfficer = true
 		}
 	}
 	return n
@@ -109,7 +109,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			k.From.ZH + k.Via.ZH + k.What.ZH + zh,
 			strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") + ": " + en,
 		}, roles...)
-		n.Clock = true
+		n.IsDeadline = true
 		list = append(list, job{
 			key:    fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()),
 			at:     at,
@@ -120,14 +120,14 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	responsibleHere := responsibleDepth == depth(c.here)
 	end := cmp.Or(k.Due, k.Alarm)
 	// Again is when the next progress report is due.
-	if responsibleHere && !k.Again.IsZero() {
-		add("again", k.Again, "：该续报了", "the next one is due", k.derived.From)
+	if responsibleHere && !k.NextReportDue.IsZero() {
+		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
-			add("missed", c.after(k.Again, k.derived.Rule.Again), "：两次没有续报", "two in a row were missed").Leader = true
+			add("missed", c.after(k.NextReportDue, k.derived.Rule.Again), "：两次没有续报", "two in a row were missed").Leader = true
 		}
 	}
 	// deliveryJobs sends the reminders for confirmClock
-	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock {
+	if !k.isOpen() || k.Optional || k.State == Paused || k.ID == confirmClock {
 		return list
 	}
 	if responsibleHere && len(k.derived.EscalateTo) > 0 {
@@ -136,14 +136,14 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	if responsibleHere && k.State == Running && !k.Due.IsZero() {
 		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
 		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due),
-			k.derived.From).Left = plan.HalfLeft
+			k.derived.From).TimeLeft = plan.HalfLeft
 	}
 	if responsibleHere && !end.IsZero() {
 		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
-		n.Duty = true
+		n.ToDutyOfficer = true
 		n.Leader = true
 		n.Urgent = c.Kind == KindIncident
-		n.Left = plan.NoneLeft
+		n.TimeLeft = plan.NoneLeft
 		if c.isResponding() {
 			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
 		}
@@ -176,9 +176,9 @@ func (c *caseState) updateJobs() (list []job) {
 		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
 			c.first(assessed) == nil:
 			n = &Notice{
-				Title:   Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
-				Duty:    true,
-				Analyst: true,
+				Title:         Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
+				ToDutyOfficer: true,
+				ToDutyAnalyst: true,
 			}
 		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) &&
 			e.Unit == "" &&
@@ -217,7 +217,7 @@ func (c *caseState) stepAndTaskJobs() (list []job) {
 			list = append(list, job{
 				key:    "task/" + t.ID,
 				at:     t.Due,
-				notice: &Notice{Title: Word{"任务到期：" + t.Do.ZH, "task due: " + t.Do.EN}, Duty: true, Clock: true},
+				notice: &Notice{Title: Word{"任务到期：" + t.Description.ZH, "task due: " + t.Description.EN}, ToDutyOfficer: true, IsDeadline: true},
 			})
 		}
 	}
@@ -262,7 +262,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 				switch {
 				case r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r):
 				case r.Unit.ID == "":
-					n.Duty = true
+					n.ToDutyOfficer = true
 					n.Leader = true
 				default:
 					n.Units = append(n.Units, r.Unit.ID)

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	pageDefault           = 50
-	maxArchiveRowsPerPage = 2000 // archived rows that one page decodes in a text search
-	maxFaultyCases        = 20
+	pageDefault            = 50
+	maxArchiveRowsPerPage  = 2000 // archived rows that one page decodes in a text search
+	maxCasesWithViolations = 20
 )
 
 func sortKeyAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNano())) }
@@ -162,8 +162,8 @@ func (e *Engine) walk(
 			if entry.row.Closed.IsZero() {
 				open++
 			}
-			if entry.order < before {
-				live = append(live, listed{entry.order, entry.row})
+			if entry.sortKey < before {
+				live = append(live, listed{entry.sortKey, entry.row})
 			}
 		}
 	}); err != nil {
@@ -269,7 +269,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	var rows []*Row
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
-			if r := entry.row; r != nil && (r.Urgent != nil || r.Active) && e.canSee(who, r) &&
+			if r := entry.row; r != nil && (r.NextDeadline != nil || r.Active) && e.canSee(who, r) &&
 				f.matches(r, e.Lineage) {
 				rows = append(rows, r)
 			}
@@ -279,7 +279,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	}
 	none := &Clock{} // a unit may still have to confirm although the site has no open clock
 	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(bySoonest(cmp.Or(a.Urgent, none), cmp.Or(b.Urgent, none)), cmp.Compare(a.Number, b.Number))
+		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)), cmp.Compare(a.Number, b.Number))
 	})
 	list := []Due{}
 	limit := cmp.Or(f.Limit, pageDefault)
@@ -289,7 +289,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 			return nil, err
 		}
 		for _, k := range c.clocksOf(who, c.clocks()) {
-			if k.isOpen() && !k.May {
+			if k.isOpen() && !k.Optional {
 				list = append(list, Due{r.redactFor(who), k.Clock})
 			}
 		}
@@ -298,18 +298,18 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	return list[:min(len(list), limit)], nil
 }
 
-func (c *Conduct) faults() int { return c.Late + c.Missing + c.False + c.Withheld }
+func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False + s.Withheld }
 
-// Conduct summarizes how offices and units have reported the matching incidents, ordered by most faults first.
-func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, error) {
-	list := []Conduct{}
+// ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most faults first.
+func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]ReportingStats, error) {
+	list := []ReportingStats{}
 	indexOf := map[addressee]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
-		for _, c := range r.Conduct {
+		for _, c := range r.ReportingStats {
 			key := addressee{c.Site, c.Who.EN}
 			if _, ok := indexOf[key]; !ok {
-				indexOf[key], list = len(list), append(list, Conduct{Site: c.Site, Who: c.Who})
+				indexOf[key], list = len(list), append(list, ReportingStats{Site: c.Site, Who: c.Who})
 			}
 			sum := &list[indexOf[key]]
 			sum.OnTime = sum.OnTime + c.OnTime
@@ -318,14 +318,14 @@ func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, 
 			sum.Missing = sum.Missing + c.Missing
 			sum.False = sum.False + c.False
 			sum.Withheld = sum.Withheld + c.Withheld
-			if c.faults() > 0 && len(sum.Cases) < maxFaultyCases {
+			if c.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
 				sum.Cases = append(sum.Cases, r.Number)
 			}
 		}
 		return true
 	})
-	slices.SortFunc(list, func(a, b Conduct) int {
-		return cmp.Or(cmp.Compare(b.faults(), a.faults()), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Who.EN, b.Who.EN))
+	slices.SortFunc(list, func(a, b ReportingStats) int {
+		return cmp.Or(cmp.Compare(b.violations(), a.violations()), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Who.EN, b.Who.EN))
 	})
 	return list, err
 }

@@ -21,7 +21,7 @@ func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 		n := above.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 		above.finish(n, "warning")
 		silent := func() (names []string) {
-			for _, p := range home.view(n).People {
+			for _, p := range home.view(n).Confirmations {
 				if p.Confirmed.IsZero() {
 					names = append(names, p.Name)
 				}
@@ -36,8 +36,8 @@ func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 			pass(time.Hour)
 			is(t, "[何俊杰 温国辉] [{p2 he 何俊杰 档案馆} {p3  温国辉 档案馆}]", silent(), home.told("remind/")[round].People)
 			home.enter(colleague, n, must(home.View(t.Context(), colleague, n)).offered(confirmed).Entry)
-			home.enter(officer, n, Entry{What: confirmed, To: []string{home.view(n).People[2].Code}, Stated: "温国辉"})
-			is(t, "[] phone [440106 440106school]", silent(), home.view(n).People[2].Via, above.view(n).waiting()[2:])
+			home.enter(officer, n, Entry{What: confirmed, To: []string{home.view(n).Confirmations[2].Code}, DecidedBy: "温国辉"})
+			is(t, "[] phone [440106 440106school]", silent(), home.view(n).Confirmations[2].Via, above.view(n).waiting()[2:])
 		}
 	})
 }
@@ -50,7 +50,7 @@ func TestTheAuthorOfAReportDoesNotApproveIt(t *testing.T) {
 		}
 		offer := must(home.Edit(t.Context(), officer, n, reportForm,
 			Edit{Fields: gaps})).form(reportForm).Approvals[0].Offer
-		is(t, "true", offer.Foreign)
+		is(t, "true", offer.OnBehalf)
 		home.refuses(officer, n, offer.Entry, "drafted it")
 		home.refuses(officer, n, offer.Entry.stated("周晓雯"), "drafted it")
 		rewritten := entry(DocumentApproved, "form", reportForm)
@@ -82,7 +82,7 @@ func TestANoticeHasSevenFieldsAndItsApprover(t *testing.T) {
 				filled = append(filled, f.Name)
 			}
 		}
-		is(t, "[事件类型 攻击源IP 目标IP 事件级别 事件分析 影响程度 处置建议] 通报签发人 黄伟", filled, p.Approvals[0].Role.ZH, p.Approvals[0].Who.Full)
+		is(t, "[事件类型 攻击源IP 目标IP 事件级别 事件分析 影响程度 处置建议] 通报签发人 黄伟", filled, p.Approvals[0].Role.ZH, p.Approvals[0].Who.FullName)
 		is(t, "[]", home.view(before).Reports[0].Approvals)
 	})
 }
@@ -96,9 +96,9 @@ func TestNothingUnverifiedIsSent(t *testing.T) {
 		home.refuses(archives, n, entry(assessed, "result", "passed"), "no case")
 		home.enter(analyst, n, entry(assessed, "result", "failed"))
 		home.refuses(officer, n, entry(noticeSent), "not verified")
-		is(t, "[result text]", home.view(n).offered(assessed).Ask)
+		is(t, "[result text]", home.view(n).offered(assessed).Prompts)
 		home.enter(analyst, n, entry(assessed, "result", "passed").saying("已复现"), entry(noticeSent))
-		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.Full, home.view(home.open(ticket())).line(assessed).Who.Full)
+		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.FullName, home.view(home.open(ticket())).line(assessed).Who.FullName)
 
 		n = above.open(Opening{Kind: KindWarning, Title: "Log4j", Colour: "蓝"})
 		above.finish(n, "warning")
@@ -125,7 +125,7 @@ func TestAlertsThatNobodyTakesBecomeATicket(t *testing.T) {
 		all := home.list(officer, Filter{Kind: KindTicket})
 		v, told := home.view(all[0]), home.told(all[0])
 		is(t, "1 [first] 档案馆 true 1 true []", len(all), v.Groups, v.Unit.Name, v.Sent.IsZero(), len(told),
-			told[0].Analyst, home.list(archives, Filter{}))
+			told[0].ToDutyAnalyst, home.list(archives, Filter{}))
 		home.finish(v.Number, "incident notice")
 		home.refuses(officer, v.Number, entry(noticeSent), "not verified")
 		home.enter(analyst, v.Number, entry(assessed, "result", "passed"), entry(noticeSent),

@@ -29,15 +29,15 @@ var promptedAttrs = map[string][]string{
 
 // offer dry-runs an entry, with placeholders for the values that the person will add. It returns nil if the entry is
 // not available to this caller.
-func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
+func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	o := &Offer{
-		Name:  c.localize("event", in.What),
-		Entry: in,
-		Ask:   append(ask, promptedAttrs[in.What]...),
-		Sign:  takesSignature(in.What) || in.What == Signed,
+		Name:    c.localize("event", in.What),
+		Entry:   in,
+		Prompts: append(prompts, promptedAttrs[in.What]...),
+		Sign:    takesSignature(in.What) || in.What == Signed,
 	}
 	if in.What == reported && in.Attrs["via"] != inWriting {
-		o.Ask = append(o.Ask, "answered")
+		o.Prompts = append(o.Prompts, "answered")
 	}
 	placeholders := map[string]string{
 		"reason":  "-",
@@ -47,27 +47,27 @@ func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 		// The placeholder is the next level, wrapping around, so it differs from the current one.
 		"level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
 	}
-	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
+	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
 	maps.Copy(placeholders, in.Attrs)
 	in.Attrs = placeholders
-	in.Stated = "-"
-	if oneOf("text", o.Ask...) {
+	in.DecidedBy = "-"
+	if oneOf("text", o.Prompts...) {
 		in.Text = "-"
 	}
 	e, err := c.admit(who, in)
 	if e == nil || !c.isPermitted(who, e) {
 		return nil
 	}
-	o.Form, o.Foreign = e.Attrs["form"], !c.holdsRole(who, e.By)
-	e.Stated = ""
+	o.Form, o.OnBehalf = e.Attrs["form"], !c.holdsRole(who, e.By)
+	e.DecidedBy = ""
 	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
-		o.Foreign = true
+		o.OnBehalf = true
 	}
 	o.Refusal, _ = errors.AsType[*Refusal](err)
 	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
-	if !oneOf("colour", o.Ask...) { // otherwise the role depends on the chosen colour
+	if !oneOf("colour", o.Prompts...) { // otherwise the role depends on the chosen colour
 		o.Entry.By = e.By
 	}
 	return o
@@ -145,13 +145,13 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 // awaitedEntries returns the events that the plan's rules for this incident refer to and that have not happened yet.
 func (c *caseState) awaitedEntries() (list []Entry) {
 	applies := func(procedure string, levels []plan.Level) bool {
-		return (len(levels) == 0 || oneOf(c.view.Level, levels...)) &&
+		return (len(levels) == 0 || oneOf(c.evaluated.Level, levels...)) &&
 			(procedure == "" ||
-				slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
+				slices.ContainsFunc(c.evaluated.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
 	// undone holds the events that must be repeated because a later event, such as a new draft, has invalidated them.
-	undone := map[string]bool{}
+	invalidated := map[string]bool{}
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
 	}
@@ -168,7 +168,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 				slices.ContainsFunc(g.Since, func(p plan.Pattern) bool {
 					return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
 				}) {
-				undone[need.Event.Event] = true
+				invalidated[need.Event.Event] = true
 			}
 		}
 		patterns = append(patterns, g.For...)
@@ -182,7 +182,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		in := entryOf(p)
 		offeredElsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
 			responseStarted, responseEnded, plan.StepDone)
-		happened := !oneOf(in.What, "state", released) && !undone[in.What] && c.lastLike(in) != nil
+		happened := !oneOf(in.What, "state", released) && !invalidated[in.What] && c.lastLike(in) != nil
 		if !offeredElsewhere && !happened &&
 			!slices.ContainsFunc(list, func(entry Entry) bool { return reflect.DeepEqual(entry, in) }) {
 			list = append(list, in)
@@ -207,7 +207,7 @@ func takesSignature(what string) bool {
 // the site of its role.
 func (c *caseState) signatureEvent(approval *event) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.Signature != nil && e.Stated == "" &&
+		return e.Signature != nil && e.DecidedBy == "" &&
 			(e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
 	})
 }
@@ -218,7 +218,7 @@ func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
 	if e == nil {
 		return out
 	}
-	out.At, out.Who, out.Stated = e.At, e.Who, e.Stated
+	out.At, out.Who, out.DecidedBy = e.At, e.Who, e.DecidedBy
 	if signed := c.signatureEvent(e); signed != nil {
 		out.Who = signed.Who
 		out.Signature = signed.Signature
@@ -249,7 +249,7 @@ func (c *caseState) chains() (list []chain) {
 	if c.Kind == KindWarning {
 		return c.warningChains()
 	}
-	for _, rule := range c.view.Chains {
+	for _, rule := range c.evaluated.Chains {
 		if c.Kind != KindIncident || c.grading() == nil ||
 			rule.Event == responseEnded && c.first(responseStarted) == nil {
 			continue

@@ -255,9 +255,9 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 		if err := checkFields(in.Fields, fieldNames(f)); err != nil {
 			return err
 		}
-		typed := maps.Clone(in.Fields)
-		maps.DeleteFunc(typed, func(_, v string) bool { return v == "" })
-		ch.add(ch.editEvent(who, f, Edit{Fields: typed}))
+		filled := maps.Clone(in.Fields)
+		maps.DeleteFunc(filled, func(_, v string) bool { return v == "" })
+		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
 	next := Entry{What: noticeSent}
 	if unit != "" { // informing the centre is the unit's first report

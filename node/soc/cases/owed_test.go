@@ -59,7 +59,7 @@ func TestADecisionIsKeptAndItsTaskFallsDue(t *testing.T) {
 			entry(TaskAdded, "owner", "何俊杰", "until", "2000-01-01 09:00").saying("断网"))
 		v := above.view(n)
 		decision := v.line(Decided)
-		is(t, "先断网，再取证 黄伟 true 何俊杰 0", decision.Text, decision.Who.Full, decision.At.Equal(at),
+		is(t, "先断网，再取证 黄伟 true 何俊杰 0", decision.Text, decision.Who.FullName, decision.At.Equal(at),
 			v.Tasks[len(v.Tasks)-1].Owner, len(home.told("task/")))
 		pass(time.Hour)
 		is(t, "1", len(home.told("task/")))

@@ -72,15 +72,15 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	}
 	attackers := c.attackers()
 	until := c.Until.AddDate(0, 0, 1)
-	over := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
-	if attackers == nil || c.now.Before(c.From) || over {
+	ended := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
+	if attackers == nil || c.now.Before(c.From) || ended {
 		return nil
 	}
 	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: until})
 	if err != nil {
 		return err
 	}
-	path := c.path()
+	path := c.attackPath()
 	groups = slices.DeleteFunc(groups, func(hop Hop) bool {
 		source, _ := netip.ParseAddr(hop.Source) // an invalid address is in no network
 		return !slices.ContainsFunc(attackers, func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }) ||
@@ -124,7 +124,7 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
 	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished,
 		feedback)
-	if path := c.path(); c.Mode == exercise {
+	if path := c.attackPath(); c.Mode == exercise {
 		targets := map[string]bool{}
 		for _, hop := range path {
 			targets[hop.Target] = true

@@ -5,18 +5,18 @@ import (
 	"time"
 )
 
-// States of a Reach.
+// States of a Delivery.
 const (
-	ReachPending = "pending" // no channel has accepted it yet, or the ticket's site has not reported
-	Reached      = "reached"
-	ReachNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
-	ReachFailed  = "failed" // every channel has given up
+	DeliveryPending = "pending" // no channel has accepted it yet, or the ticket's site has not reported
+	DeliveryReached = "reached"
+	DeliveryNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
+	DeliveryFailed  = "failed" // every channel has given up
 
-	reachUnknown = "unknown" // the notice is no longer on record
+	deliveryUnknown = "unknown" // the notice is no longer on record
 )
 
-// Reach is the delivery status of a ticket's notice.
-type Reach struct {
+// Delivery is the delivery status of a ticket's notice.
+type Delivery struct {
 	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
 	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
 }
@@ -30,7 +30,7 @@ type Recipient struct {
 }
 
 // Missed reports whether the notice has reached no person and never will.
-func (r Reach) Missed() bool { return oneOf(r.State, ReachNobody, ReachFailed) }
+func (d Delivery) Missed() bool { return oneOf(d.State, DeliveryNobody, DeliveryFailed) }
 
 // Messenger reports the delivery status of notices.
 type Messenger interface {
@@ -52,78 +52,78 @@ func (o *Outcome) state() string {
 	}
 	switch {
 	case some(func(r Recipient) []string { return r.Via }):
-		return Reached
+		return DeliveryReached
 	case some(func(r Recipient) []string { return r.Waiting }):
-		return ReachPending
+		return DeliveryPending
 	case some(func(r Recipient) []string { return r.Failed }):
-		return ReachFailed
+		return DeliveryFailed
 	}
-	return ReachNobody
+	return DeliveryNobody
 }
 
-// reachReport is the delivery status that a ticket's site reports for its notice. It is carried in a receipt, which
+// deliveryReport is the delivery status that a ticket's site reports for its notice. It is carried in a receipt, which
 // earlier releases can read too. Its JSON names are part of the storage format.
-type reachReport struct {
+type deliveryReport struct {
 	State string    `json:"state"`
 	Next  time.Time `json:"next,omitzero"` // when to check again
 }
 
-// reachTexts holds the timeline text of each final state.
-var reachTexts = map[string]Word{
-	Reached:     {"已通知到单位", "the unit was notified"},
-	ReachNobody: {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
-	ReachFailed: {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
+// deliveryTexts holds the timeline text of each final state.
+var deliveryTexts = map[string]Word{
+	DeliveryReached: {"已通知到单位", "the unit was notified"},
+	DeliveryNobody:  {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
+	DeliveryFailed:  {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
 }
 
-func (c *caseState) lastReach(sent *event) *event {
+func (c *caseState) lastDeliveryReport(sent *event) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.Reach != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
+		return e.Delivery != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
 	})
 }
 
-// reach returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call, also
+// deliveryStatus returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call, also
 // counts as reached.
-func (c *caseState) reach() Reach {
+func (c *caseState) deliveryStatus() Delivery {
 	sent := c.last(noticeSent)
 	if sent == nil || c.Kind != KindTicket {
-		return Reach{}
+		return Delivery{}
 	}
-	r := Reach{State: ReachPending}
-	report := c.lastReach(sent)
+	r := Delivery{State: DeliveryPending}
+	report := c.lastDeliveryReport(sent)
 	switch {
 	case report != nil:
-		r = Reach{report.Reach.State, report.People}
-	case c.preview.State == ReachNobody:
-		r = c.preview
+		r = Delivery{report.Delivery.State, report.People}
+	case c.deliveryPreview.State == DeliveryNobody:
+		r = c.deliveryPreview
 	}
-	if r.State != Reached {
+	if r.State != DeliveryReached {
 		answer := c.lastMatching(func(e *event) bool {
 			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Attrs["answered"] != "")
 		})
 		switch {
 		case answer == nil:
 		case answer.Unit == "":
-			r = Reach{Reached, []Recipient{{Name: answer.Attrs["answered"], Via: []string{byPhone}}}}
+			r = Delivery{DeliveryReached, []Recipient{{Name: answer.Attrs["answered"], Via: []string{byPhone}}}}
 		default:
-			r = Reach{State: Reached}
+			r = Delivery{State: DeliveryReached}
 		}
 	}
 	// Show no status if the state is unknown, or is still pending in a closed case.
-	if _, ended := reachTexts[r.State]; !ended && (r.State != ReachPending || c.closingEvent() != nil) {
-		return Reach{}
+	if _, ended := deliveryTexts[r.State]; !ended && (r.State != DeliveryPending || c.closingEvent() != nil) {
+		return Delivery{}
 	}
 	return r
 }
 
-// reachJobs returns the job by which the ticket's site checks its notice until all deliveries have ended.
-func (c *caseState) reachJobs(done map[string]bool) []job {
+// deliveryCheckJobs returns the job by which the ticket's site checks its notice until all deliveries have ended.
+func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
 	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
 		return nil
 	}
-	j := job{key: "reach/" + sent.id(), sent: sent}
-	if report := c.lastReach(sent); report != nil {
-		j.at = report.Reach.Next
+	j := job{key: "reach/" + sent.id(), checkDeliveryOf: sent}
+	if report := c.lastDeliveryReport(sent); report != nil {
+		j.at = report.Delivery.Next
 		if j.at.IsZero() {
 			return nil
 		}
@@ -131,28 +131,28 @@ func (c *caseState) reachJobs(done map[string]bool) []job {
 	return []job{j}
 }
 
-// reachReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and
+// deliveryReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and
 // deliveries continue.
-func (c *caseState) reachReceipt(sent *event) (*event, error) {
+func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
 		return nil, err
 	}
 	e := receiptFor(sent, nil)
-	e.Reach = (&reachReport{State: reachUnknown})
+	e.Delivery = (&deliveryReport{State: deliveryUnknown})
 	if o != nil {
-		e.Reach = &reachReport{o.state(), o.Next}
+		e.Delivery = &deliveryReport{o.state(), o.Next}
 		e.People = o.People
 	}
-	if before := c.lastReach(sent); before != nil && before.Reach.State == e.Reach.State && !e.Reach.Next.IsZero() {
+	if before := c.lastDeliveryReport(sent); before != nil && before.Delivery.State == e.Delivery.State && !e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
-	e.Text = reachTexts[e.Reach.State].ZH // for earlier releases
+	e.Text = deliveryTexts[e.Delivery.State].ZH // for earlier releases
 	return e, nil
 }
 
-// previewReach computes which people an open ticket of this site would reach if it were sent now.
-func (c *caseState) previewReach() error {
+// previewDelivery computes which people an open ticket of this site would reach if it were sent now.
+func (c *caseState) previewDelivery() error {
 	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil {
 		return nil
 	}
@@ -160,9 +160,9 @@ func (c *caseState) previewReach() error {
 	if err != nil {
 		return err
 	}
-	c.preview = (Reach{ReachPending, o.People})
-	if o.state() == ReachNobody {
-		c.preview.State = ReachNobody
+	c.deliveryPreview = (Delivery{DeliveryPending, o.People})
+	if o.state() == DeliveryNobody {
+		c.deliveryPreview.State = DeliveryNobody
 	}
 	return nil
 }

@@ -15,15 +15,15 @@ func TestATicketSaysWhenItHasReachedNobody(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		home.delivers(&Outcome{People: []Recipient{{Name: "周建民"}}})
 		answer := must(home.Open(t.Context(), officer, ticket()))
-		is(t, "nobody true", answer.Reach.State, answer.Stages[1].Missed)
+		is(t, "nobody true", answer.Delivery.State, answer.Stages[1].Missed)
 		pass(time.Minute)
 		n := answer.Number
-		is(t, "{nobody [{周建民 [] [] []}]} {nobody []} true", home.row(n).Reach, above.row(n).Reach,
+		is(t, "{nobody [{周建民 [] [] []}]} {nobody []} true", home.row(n).Delivery, above.row(n).Delivery,
 			above.view(n).Stages[1].Missed)
-		is(t, "未通知到任何人：该单位没有可通知的人员", home.view(n).line(reachTexts[ReachNobody].EN).What.ZH)
+		is(t, "未通知到任何人：该单位没有可通知的人员", home.view(n).line(deliveryTexts[DeliveryNobody].EN).What.ZH)
 
 		home.enter(officer, n, entry(Called, "answered", "周建民").saying("已告知"))
-		is(t, "{reached [{周建民 [phone] [] []}]} false", home.row(n).Reach, home.view(n).Stages[1].Missed)
+		is(t, "{reached [{周建民 [phone] [] []}]} false", home.row(n).Delivery, home.view(n).Stages[1].Missed)
 	})
 }
 
@@ -37,20 +37,20 @@ func TestATicketFollowsItsDeliveriesToTheirEnd(t *testing.T) {
 		inTree(t, func(t *testing.T, above, home *site) {
 			home.delivers(&Outcome{People: []Recipient{{Name: "李敏", Waiting: sms}}, Next: time.Now().Add(time.Hour)})
 			unsent := home.view(home.open(Opening{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"}))
-			is(t, "{ []} {pending [{李敏 [] [sms] []}]}", unsent.Reach, unsent.Preview)
+			is(t, "{ []} {pending [{李敏 [] [sms] []}]}", unsent.Delivery, unsent.DeliveryPreview)
 
 			n := home.open(ticket())
 			pass(2 * time.Hour)
-			is(t, "pending pending", home.row(n).Reach.State, above.row(n).Reach.State)
+			is(t, "pending pending", home.row(n).Delivery.State, above.row(n).Delivery.State)
 			home.delivers(end)
 			pass(time.Minute)
-			is(t, want, home.row(n).Reach, above.row(n).Reach.State)
+			is(t, want, home.row(n).Delivery, above.row(n).Delivery.State)
 			pass(time.Hour)
 			is(t, "2", len(must(home.load(t.Context(), officer, n)).all(delivered)))
 
-			is(t, "{ []}", must(home.View(t.Context(), archives, n)).Reach)
+			is(t, "{ []}", must(home.View(t.Context(), archives, n)).Delivery)
 			home.enter(archives, n, entry(Noted).saying("收到"))
-			is(t, Reached, above.row(n).Reach.State)
+			is(t, DeliveryReached, above.row(n).Delivery.State)
 		})
 	}
 }

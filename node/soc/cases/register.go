@@ -360,17 +360,17 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 			list = append(list, job{
 				key: "approve/" + e.id(),
 				notice: &Notice{
-					Title:  Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"},
-					Duty:   true,
-					Leader: true,
+					Title:         Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"},
+					ToDutyOfficer: true,
+					Leader:        true,
 				},
 			})
 		} else if e.Unit != "" {
 			list = append(list, job{
 				key: "news/" + e.id(),
 				notice: &Notice{
-					Title: Word{r.What.ZH + name + "：单位已提交", r.What.EN + ": a unit has sent a record"},
-					Duty:  true,
+					Title:         Word{r.What.ZH + name + "：单位已提交", r.What.EN + ": a unit has sent a record"},
+					ToDutyOfficer: true,
 				},
 			})
 		}
@@ -390,9 +390,9 @@ func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 		at := k.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
 			n := &Notice{
-				Title: Word{k.What.ZH + "：" + chain.Name + "至" + to, k.What.EN + ": escalated to " + to},
-				Duty:  true,
-				Clock: true,
+				Title:         Word{k.What.ZH + "：" + chain.Name + "至" + to, k.What.EN + ": escalated to " + to},
+				ToDutyOfficer: true,
+				IsDeadline:    true,
 			}
 			if role, ok := c.plan.Role(to); ok {
 				n.Roles = []string{role.EN}

@@ -41,14 +41,14 @@ type RecordSums struct {
 
 // RecordSum is one row of RecordSums.
 type RecordSum struct {
-	Value      string  `json:"value"`
-	Count      int     `json:"count"`
-	Incomplete int     `json:"incomplete,omitempty" doc:"records that miss something"`
-	Numbers    int     `json:"numbers,omitempty" doc:"records that have a number"`
-	Mean       float64 `json:"mean,omitempty"`
-	Max        float64 `json:"max,omitempty"`
-	// Short is true if Max does not exceed RecordSums.Above.
-	Short bool `json:"short,omitempty" doc:"max does not exceed what it must"`
+	Value        string  `json:"value"`
+	Count        int     `json:"count"`
+	Incomplete   int     `json:"incomplete,omitempty" doc:"records that miss something"`
+	NumericCount int     `json:"numbers,omitempty" doc:"records that have a number"`
+	Mean         float64 `json:"mean,omitempty"`
+	Max          float64 `json:"max,omitempty"`
+	// BelowThreshold is true if Max does not exceed RecordSums.Above.
+	BelowThreshold bool `json:"short,omitempty" doc:"max does not exceed what it must"`
 }
 
 // RecordDetails holds the data derived for a record from its register's rules and from its earlier versions.
@@ -88,7 +88,7 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		Text:   e.Text,
 		Fields: e.Fields,
 	}
-	out.Late = c.view.Verdicts[cmp.Or(e.Attrs["replaces"], e.id())].Late || c.missedDeadline(r, e)
+	out.Late = c.evaluated.Verdicts[cmp.Or(e.Attrs["replaces"], e.id())].Late || c.missedDeadline(r, e)
 	out.Unit, out.Missing = e.Attrs["unit"], missingFields(r, e.Fields)
 	if r.Approval && c.isApproved(r, e) {
 		written := c.previous(e)
@@ -179,11 +179,11 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 		row.Count = row.Count + 1
 		row.Incomplete = row.Incomplete + min(len(record.Missing), 1)
 		if n, ok := parseNumber(record.Fields[s.Of]); ok {
-			row.Numbers++
-			if row.Numbers == 1 || n > row.Max {
+			row.NumericCount++
+			if row.NumericCount == 1 || n > row.Max {
 				row.Max = n
 			}
-			row.Mean += (n - row.Mean) / float64(row.Numbers)
+			row.Mean += (n - row.Mean) / float64(row.NumericCount)
 		}
 		rows[value] = row
 	}
@@ -191,7 +191,7 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 	for _, value := range slices.Sorted(maps.Keys(rows)) {
 		row := rows[value]
 		row.Value = value
-		row.Short = s.Above > 0 && row.Max <= float64(s.Above)
+		row.BelowThreshold = s.Above > 0 && row.Max <= float64(s.Above)
 		out.Rows = append(out.Rows, row)
 	}
 	return out

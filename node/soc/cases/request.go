@@ -32,8 +32,8 @@ type Word struct {
 
 // Person identifies the author of an event. The zero Person is the program itself.
 type Person struct {
-	Name string `json:"name,omitempty" doc:"of the account"`
-	Full string `json:"full,omitempty"`
+	Name     string `json:"name,omitempty" doc:"of the account"`
+	FullName string `json:"full,omitempty"`
 }
 
 // Caller identifies the user who makes a request.
@@ -89,9 +89,9 @@ type Entry struct {
 	At    time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
 	Attrs map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
 	Text  string            `json:"text,omitempty" maxLength:"4000"`
-	// Stated is required if the caller does not hold the role. It names the person of that office whose decision is
+	// DecidedBy is required if the caller does not hold the role. It names the person of that office whose decision is
 	// recorded.
-	Stated string `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
+	DecidedBy string `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
 	// Fields overrides fields of the draft of the entry's form.
 	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of its form, over those of the draft"`
 	Groups []string          `json:"groups,omitempty" maxItems:"50" doc:"alert groups, with \"alerts added\""`

@@ -133,7 +133,7 @@ func TestAUnitWarnsItsOwnUsersAtOnce(t *testing.T) {
 		home.enter(archives, n, slices.Repeat([]Entry{warn}, userWarningsMax)...)
 		home.refuses(archives, n, warn, "as often as")
 		told := home.told("forward/")[0]
-		is(t, "[archives] true true 请勿打开附件", told.Units, told.Everyone, told.Urgent, told.Text)
+		is(t, "[archives] true true 请勿打开附件", told.Units, told.ToWholeUnits, told.Urgent, told.Text)
 	})
 }
 

@@ -117,11 +117,11 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 
 // jobBatch holds the jobs of one round.
 type jobBatch struct {
-	// marks holds the events that record notices as sent.
-	receipts, marks []*change
-	notices         []Notice
-	closed          []*caseState
-	err             error
+	// sentRecords holds the events that record notices as sent.
+	receipts, sentRecords []*change
+	notices               []Notice
+	closed                []*caseState
+	err                   error
 }
 
 // add adds the due jobs of a case, and returns the number of events that they will write.
@@ -129,12 +129,12 @@ func (b *jobBatch) add(c *caseState) int {
 	clocks := c.clocks()
 	due, _ := c.dueJobs(clocks)
 	receipts := &change{caseState: c}
-	marks := &change{caseState: c}
+	sentRecords := &change{caseState: c}
 	row := c.row(clocks)
 	for _, j := range due {
 		switch n := j.notice; {
-		case j.sent != nil:
-			receipt, err := c.reachReceipt(j.sent)
+		case j.checkDeliveryOf != nil:
+			receipt, err := c.deliveryReceipt(j.checkDeliveryOf)
 			b.err = errors.Join(b.err, err)
 			if receipt != nil {
 				receipts.add(receipt)
@@ -143,14 +143,14 @@ func (b *jobBatch) add(c *caseState) int {
 			j.receipt.JobKey = j.key
 			receipts.add(j.receipt)
 		case n != nil:
-			mark := &event{What: notified, JobKey: j.key}
-			if n.Clock {
-				mark.Text = n.Title.ZH
+			sentRecord := &event{What: notified, JobKey: j.key}
+			if n.IsDeadline {
+				sentRecord.Text = n.Title.ZH
 			}
-			marks.add(mark)
+			sentRecords.add(sentRecord)
 			n.Key = c.number + "/" + j.key
 			n.Case = row
-			if n.Duty || len(n.Units)+len(n.People) > 0 {
+			if n.ToDutyOfficer || len(n.Units)+len(n.People) > 0 {
 				b.notices = append(b.notices, *n)
 			}
 		// A job without an action archives the case, but only when no other job is due.
@@ -158,8 +158,8 @@ func (b *jobBatch) add(c *caseState) int {
 			b.closed = append(b.closed, c)
 		}
 	}
-	b.receipts, b.marks = append(b.receipts, receipts), append(b.marks, marks)
-	return len(receipts.added) + len(marks.added)
+	b.receipts, b.sentRecords = append(b.receipts, receipts), append(b.sentRecords, sentRecords)
+	return len(receipts.added) + len(sentRecords.added)
 }
 
 // runJobs sends notices before it records them as sent. If the leader fails in between, a notice is sent again, which
@@ -171,7 +171,7 @@ func (e *Engine) runJobs(ctx context.Context, batch *jobBatch) error {
 			return errors.Join(receiptErr, err)
 		}
 	}
-	return errors.Join(receiptErr, e.commitChanges(ctx, batch.marks))
+	return errors.Join(receiptErr, e.commitChanges(ctx, batch.sentRecords))
 }
 
 func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {

@@ -19,35 +19,35 @@ func (c *caseState) level() Level {
 	case c.grading() == nil:
 		return Level{}
 	}
-	return levelOf(c.plan, c.view.Level)
+	return levelOf(c.plan, c.evaluated.Level)
 }
 
 // row returns the case's entry in a list.
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
-		Number:   c.number,
-		Kind:     c.Kind,
-		Title:    c.Title,
-		Site:     c.Site,
-		Unit:     c.Unit,
-		Address:  c.Address,
-		Source:   c.Source,
-		Drill:    c.Drill,
-		Class:    Word(class.Word),
-		Family:   Word(class.Group),
-		Level:    c.level(),
-		Severity: c.Severity,
-		Mode:     c.Mode,
-		From:     c.From,
-		Until:    c.Until,
-		Occurred: c.first(occurred, discovered).time(),
-		Opened:   c.Opened,
-		Sent:     c.first(noticeSent, warningIssued).time(),
-		Closed:   c.closingEvent().time(),
-		Answered: c.first(verified, graded, fixed, retestAsked).time(),
-		Conduct:  c.conduct(clocks),
-		Reach:    c.reach(),
+		Number:         c.number,
+		Kind:           c.Kind,
+		Title:          c.Title,
+		Site:           c.Site,
+		Unit:           c.Unit,
+		Address:        c.Address,
+		Source:         c.Source,
+		Drill:          c.Drill,
+		Class:          Word(class.Word),
+		ParentClass:    Word(class.Group),
+		Level:          c.level(),
+		Severity:       c.Severity,
+		Mode:           c.Mode,
+		From:           c.From,
+		Until:          c.Until,
+		Occurred:       c.first(occurred, discovered).time(),
+		Opened:         c.Opened,
+		Sent:           c.first(noticeSent, warningIssued).time(),
+		Closed:         c.closingEvent().time(),
+		Answered:       c.first(verified, graded, fixed, retestAsked).time(),
+		ReportingStats: c.reportingStats(clocks),
+		Delivery:       c.deliveryStatus(),
 	}
 	for _, e := range c.events {
 		if e.act.Case.Topic != topicLocal {
@@ -58,7 +58,7 @@ func (c *caseState) row(clocks []clock) Row {
 		}
 	}
 	r.addEndpoints(Hop{Target: c.Address, Asset: c.Asset.Name})
-	for _, hop := range c.path() {
+	for _, hop := range c.attackPath() {
 		r.addEndpoints(hop)
 		if hop.Group != "" {
 			r.Groups = append(r.Groups, hop.Group)
@@ -90,8 +90,8 @@ func (c *caseState) row(clocks []clock) Row {
 		if oneOf(k.State, Late, Overdue) {
 			r.Late++
 		}
-		if r.Urgent == nil && k.isOpen() && !k.May {
-			r.Urgent = new(k.Clock)
+		if r.NextDeadline == nil && k.isOpen() && !k.Optional {
+			r.NextDeadline = new(k.Clock)
 		}
 	}
 	return r
@@ -119,7 +119,7 @@ func (c *caseState) stages() (list []Phase) {
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
-		list[1].Missed = c.reach().Missed()
+		list[1].Missed = c.deliveryStatus().Missed()
 		add("整改", "fix", cmp.Or(repair, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
 		add("办结", "closing", c.first(closed).time())
@@ -163,9 +163,9 @@ func (c *caseState) zeroIfFuture(t time.Time) time.Time {
 // hopsMax bounds an attack path.
 const hopsMax = 200
 
-// path returns the steps of the attack in order. A group that is added again replaces its earlier step with the newer
+// attackPath returns the steps of the attack in order. A group that is added again replaces its earlier step with the newer
 // count.
-func (c *caseState) path() (hops []Hop) {
+func (c *caseState) attackPath() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
 		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
 		if e.Hop != nil {
@@ -193,7 +193,7 @@ func (c *caseState) members() (list []Member) {
 // canRead reports whether the caller may read an event. A unit may read its ticket. In other cases it may read only its
 // own events and the announcements.
 func (c *caseState) canRead(who Caller, e *event) bool {
-	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
+	return who.Staff || e.What != notified && e.Delivery == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
 		e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
@@ -215,13 +215,13 @@ func (c *caseState) objections() map[string]*Refusal {
 	return found
 }
 
-// reachKey identifies one delivery status of a ticket's notice.
-type reachKey struct{ sent, state string }
+// deliveryKey identifies one delivery status of a ticket's notice.
+type deliveryKey struct{ sent, state string }
 
 func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lines := []Line{}
 	objections := c.objections()
-	lastStatus := reachKey{}
+	lastStatus := deliveryKey{}
 	for _, e := range c.events {
 		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
 		if shownWithReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
@@ -240,15 +240,15 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 			To:        c.officeNames(e.To),
 			Attrs:     map[string]Word{},
 			Text:      e.Text,
-			Stated:    e.Stated,
+			DecidedBy: e.DecidedBy,
 			Corrected: e.corrected,
 			Objection: objections[e.id()],
 			Unsigned:  e.act.Unsigned,
 		}
 		// A delivery status is shown only if it is final and differs from the previous one.
-		if e.Reach != nil {
-			status := reachKey{e.Attrs["event"], e.Reach.State}
-			l.What = reachTexts[status.state]
+		if e.Delivery != nil {
+			status := deliveryKey{e.Attrs["event"], e.Delivery.State}
+			l.What = deliveryTexts[status.state]
 			l.Text = ""
 			if l.What == (Word{}) || status == lastStatus {
 				continue
@@ -261,7 +261,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		if i := slices.IndexFunc(tasks, func(t task) bool {
 			return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"])
 		}); i >= 0 {
-			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Do)
+			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Description)
 		}
 		lines = append(lines, l)
 	}
@@ -299,28 +299,28 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		if t.Done.IsZero() {
 			t.Offer = c.offer(who, t.entry)
 		}
-		t.Do = c.renameLeadingOffice(t.Do)
+		t.Description = c.renameLeadingOffice(t.Description)
 		v.Tasks = append(v.Tasks, t.Task)
 	}
 	v.Reports = c.reports(who)
 	if who.Staff || c.Kind == KindTicket {
-		v.Path = c.path()
+		v.Path = c.attackPath()
 	}
 	if who.Staff {
-		c.showStaff(who, &v, sites)
+		c.addStaffDetails(who, &v, sites)
 	}
 	return v
 }
 
-func (c *caseState) showStaff(who Caller, v *View, sites []identity.Site) {
+func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) {
 	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
-	v.InCharge, v.People, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(),
+	v.InCharge, v.Confirmations, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(),
 		c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
 		v.Attackers = append(v.Attackers, network.String())
 	}
-	v.Advice, v.Preview = advise(c.plan, c.levelTables(), v.Facts), c.preview
+	v.Advice, v.DeliveryPreview = advise(c.plan, c.levelTables(), v.Facts), c.deliveryPreview
 	if draft := c.last(PublicDrafted); draft != nil {
 		cleared := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
@@ -354,14 +354,14 @@ func (c *caseState) levelTables() []plan.Table {
 // redactFor hides from a unit's user how the offices have performed and whom they have reached.
 func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
-		r.Reach = Reach{}
+		r.Delivery = Delivery{}
 		r.SourceIPs = nil
 		r.TargetIPs = nil
 		r.AssetNames = nil
 	}
 	if !who.Staff && r.Kind != KindTicket {
-		r.Conduct = nil
-		r.Urgent = nil
+		r.ReportingStats = nil
+		r.NextDeadline = nil
 		r.Late = 0
 		r.Groups = nil
 	}

@@ -129,15 +129,15 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 			Logger:  slog.New(slog.DiscardHandler),
 			Lasting: true,
 		},
-		Vault:     archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer),
-		Plans:     library,
-		Directory: s,
-		Messenger: s,
-		IsLeader:  func() bool { return true },
-		Settle:    func(context.Context) {},
-		Offset:    func() time.Duration { return 0 },
-		Mask:      strings.NewReplacer("13812345678", "138****5678").Replace,
-		Tree:      func() (Tree, error) { defer s.locked()(); return s.tree, nil },
+		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer),
+		Plans:       library,
+		Directory:   s,
+		Messenger:   s,
+		IsLeader:    func() bool { return true },
+		WaitApplied: func(context.Context) {},
+		ClockOffset: func() time.Duration { return 0 },
+		Mask:        strings.NewReplacer("13812345678", "138****5678").Replace,
+		Tree:        func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
 			return Hop{
 				At:     time.Now().Add(-time.Minute),
@@ -148,7 +148,7 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 				Group:  group,
 			}, county, nil
 		},
-		Notified: func(string) ([]Addressee, error) { defer s.locked()(); return s.people, nil },
+		NoticeRecipients: func(string) ([]Addressee, error) { defer s.locked()(); return s.people, nil },
 		Groups: func(_ context.Context, q GroupQuery) ([]Hop, error) {
 			defer s.locked()()
 			return slices.DeleteFunc(slices.Clone(s.groups), func(h Hop) bool {
@@ -234,7 +234,7 @@ func entry(what string, said ...string) Entry {
 
 func (e Entry) by(role string) Entry     { e.By = role; return e }
 func (e Entry) saying(text string) Entry { e.Text = text; return e }
-func (e Entry) stated(name string) Entry { e.Stated = name; return e }
+func (e Entry) stated(name string) Entry { e.DecidedBy = name; return e }
 
 func (s *site) open(in Opening) string {
 	defer pass(time.Second)

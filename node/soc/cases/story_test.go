@@ -90,7 +90,7 @@ func statements(v View) []string {
 			r.Site.String()+r.Unit.ID+map[bool]string{true: " unconfirmed", false: " confirmed"}[r.Confirmed.IsZero()])
 	}
 	for _, task := range v.Tasks {
-		list = append(list, task.Do.EN+map[bool]string{true: " open", false: " done"}[task.Done.IsZero()])
+		list = append(list, task.Description.EN+map[bool]string{true: " open", false: " done"}[task.Done.IsZero()])
 	}
 	return list
 }

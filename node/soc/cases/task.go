@@ -22,11 +22,11 @@ func (c *caseState) tasks(unit string) (list []task) {
 	add := func(t Task, needs string) {
 		list = append(list, task{t, Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}, needs})
 	}
-	if c.Kind == KindIncident && len(c.view.Procedures) > 0 {
-		p := c.view.Procedures[0] // steps are identified by their number alone
+	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
+		p := c.evaluated.Procedures[0] // steps are identified by their number alone
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
-			t := Task{ID: stepPrefix + n, Do: Word(s.Do), Owner: c.officeName(cmp.Or(s.By...)).ZH, Clause: p.Clause}
+			t := Task{ID: stepPrefix + n, Description: Word(s.Do), Owner: c.officeName(cmp.Or(s.By...)).ZH, Clause: p.Clause}
 			if s.Act != nil && !c.Drill {
 				t.Act = s.Act.Do
 				t.ResponseAction = s.Act
@@ -34,20 +34,20 @@ func (c *caseState) tasks(unit string) (list []task) {
 			list = append(list, task{Task: t, entry: Entry{What: plan.StepDone, Attrs: map[string]string{"step": n}}})
 		}
 	}
-	for _, d := range c.view.Duties {
+	for _, d := range c.evaluated.Duties {
 		add(Task{
-			ID:     "duty." + d.EN,
-			Do:     Word(d.Word),
-			Owner:  c.officeName(c.leadingRole(d.ZH)).ZH,
-			Clause: d.Clause,
+			ID:          "duty." + d.EN,
+			Description: Word(d.Word),
+			Owner:       c.officeName(c.leadingRole(d.ZH)).ZH,
+			Clause:      d.Clause,
 		}, "")
 	}
 	for i, text := range c.Tasks {
-		add(Task{ID: strconv.Itoa(i + 1), Do: Word{text, text}}, "")
+		add(Task{ID: strconv.Itoa(i + 1), Description: Word{text, text}}, "")
 	}
 	for _, e := range c.all(TaskAdded) {
 		due, _ := parseDueTime(e.Attrs["until"], c.plan.Zone)
-		add(Task{ID: e.id(), Do: Word{e.Text, e.Text}, Owner: e.Attrs["owner"], Due: due.Ends()}, e.Attrs["needs"])
+		add(Task{ID: e.id(), Description: Word{e.Text, e.Text}, Owner: e.Attrs["owner"], Due: due.Ends()}, e.Attrs["needs"])
 	}
 	completions := map[string]*event{}
 	for _, e := range c.all(TaskDone, TaskReopened, plan.StepDone) {
@@ -84,7 +84,7 @@ func (c *caseState) refuseBlockedTask(t *task) *Refusal {
 		if !other.Done.IsZero() {
 			return nil
 		}
-		r.Needs = other.Do
+		r.Needs = other.Description
 	}
 	return r
 }

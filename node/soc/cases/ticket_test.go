@@ -79,7 +79,7 @@ func TestAClosedCaseLeavesTheLedgerWhenTheCityHasIt(t *testing.T) {
 		home.mend()
 		pass(2 * archiveRetryDelay)
 		is(t, "false false closed false", inLedger(home), inLedger(above), above.view(n).Stage.EN,
-			above.view(n).Files[0].Here)
+			above.view(n).Files[0].StoredHere)
 
 		cfg := home.Config // a node that joins later
 		cfg.Vault = archive.New(filepath.Join(t.TempDir(), "cases.db"), home, home.Log.Sealer)
@@ -201,6 +201,6 @@ func TestATicketThatNobodyTouchesIsToldATierUp(t *testing.T) {
 		is(t, "0", len(above.told("below/")))
 		pass(time.Hour)
 		told := above.told("below/")
-		is(t, "1 "+left+" true false", len(told), told[0].Case.Number, told[0].Duty, told[0].Urgent)
+		is(t, "1 "+left+" true false", len(told), told[0].Case.Number, told[0].ToDutyOfficer, told[0].Urgent)
 	})
 }

@@ -9,37 +9,37 @@ import (
 
 // Row is a case in a list.
 type Row struct {
-	Number   string        `json:"number" example:"440106-2026-0042"`
-	Kind     Kind          `json:"kind" enum:"incident,ticket,warning,period,register"`
-	Title    string        `json:"title"`
-	Site     identity.Site `json:"site"`
-	Unit     Unit          `json:"unit,omitzero"`
-	Address  string        `json:"address,omitempty"`
-	Source   string        `json:"source,omitempty"`
-	Groups   []string      `json:"groups,omitempty"`
-	Drill    bool          `json:"drill,omitempty"`
-	Class    Word          `json:"class,omitzero"`
-	Family   Word          `json:"family,omitzero" doc:"the class above it"`
-	Level    Level         `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
-	Colour   Word          `json:"colour,omitzero"`
-	Severity int           `json:"severity,omitempty"`
-	Stage    Word          `json:"stage"`
-	Active   bool          `json:"active,omitempty" doc:"a warning or period that is in force"`
-	Mode     string        `json:"mode,omitempty"`
-	From     time.Time     `json:"from,omitzero"`
-	Until    time.Time     `json:"until,omitzero"`
-	Occurred time.Time     `json:"occurred,omitzero"`
-	Opened   time.Time     `json:"opened"`
-	Sent     time.Time     `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
-	Reach    Reach         `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
-	Answered time.Time     `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
-	Changed  time.Time     `json:"changed"`
-	Closed   time.Time     `json:"closed,omitzero" doc:"from then on it is read-only"`
-	Outcome  string        `json:"outcome,omitempty" doc:"of a case that was dismissed: false alarm, handed over, withdrawn"`
-	Late     int           `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
-	Urgent   *Clock        `json:"urgent,omitempty" doc:"the open clock that ends first"`
-	// Conduct shows how punctually each party has reported.
-	Conduct []Conduct `json:"conduct,omitempty"`
+	Number       string        `json:"number" example:"440106-2026-0042"`
+	Kind         Kind          `json:"kind" enum:"incident,ticket,warning,period,register"`
+	Title        string        `json:"title"`
+	Site         identity.Site `json:"site"`
+	Unit         Unit          `json:"unit,omitzero"`
+	Address      string        `json:"address,omitempty"`
+	Source       string        `json:"source,omitempty"`
+	Groups       []string      `json:"groups,omitempty"`
+	Drill        bool          `json:"drill,omitempty"`
+	Class        Word          `json:"class,omitzero"`
+	ParentClass  Word          `json:"family,omitzero" doc:"the class above it"`
+	Level        Level         `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
+	Colour       Word          `json:"colour,omitzero"`
+	Severity     int           `json:"severity,omitempty"`
+	Stage        Word          `json:"stage"`
+	Active       bool          `json:"active,omitempty" doc:"a warning or period that is in force"`
+	Mode         string        `json:"mode,omitempty"`
+	From         time.Time     `json:"from,omitzero"`
+	Until        time.Time     `json:"until,omitzero"`
+	Occurred     time.Time     `json:"occurred,omitzero"`
+	Opened       time.Time     `json:"opened"`
+	Sent         time.Time     `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
+	Delivery     Delivery      `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
+	Answered     time.Time     `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
+	Changed      time.Time     `json:"changed"`
+	Closed       time.Time     `json:"closed,omitzero" doc:"from then on it is read-only"`
+	Outcome      string        `json:"outcome,omitempty" doc:"of a case that was dismissed: false alarm, handed over, withdrawn"`
+	Late         int           `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
+	NextDeadline *Clock        `json:"urgent,omitempty" doc:"the open clock that ends first"`
+	// ReportingStats shows how punctually each party has reported.
+	ReportingStats []ReportingStats `json:"conduct,omitempty"`
 
 	SourceIPs []string `json:"source_ips,omitempty" doc:"the sources of its path; this and the next two are for staff"`
 	TargetIPs []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
@@ -64,33 +64,33 @@ type Level struct {
 // View is the state derived from a case's events, for one caller at one time.
 type View struct {
 	Row
-	Now        time.Time         `json:"now"`
-	Text       string            `json:"text,omitempty"`
-	Informant  string            `json:"informant,omitempty"`
-	Asset      Asset             `json:"asset,omitzero"`
-	Plan       PlanName          `json:"plan"`
-	Facts      map[string]string `json:"facts,omitempty"`
-	Advice     Advice            `json:"advice,omitzero"`
-	Stages     []Phase           `json:"stages,omitempty"`
-	Clocks     []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
-	Timeline   []Line            `json:"timeline" doc:"the oldest first"`
-	Path       []Hop             `json:"path,omitempty"`
-	Tasks      []Task            `json:"tasks,omitempty"`
-	Chains     []Chain           `json:"chains,omitempty"`
-	Forms      []Form            `json:"forms,omitempty" doc:"this site's drafts"`
-	Reports    []Report          `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
-	Members    []Member          `json:"members,omitempty"`
-	Files      []File            `json:"files,omitempty"`
-	Receivers  []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
-	Preview    Reach             `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
-	ConfirmBy  time.Time         `json:"confirm_by,omitzero"`
-	Indicators string            `json:"indicators,omitempty"`
-	Public     Public            `json:"public,omitzero"`
-	Offers     []Offer           `json:"offers,omitempty" doc:"what else the plan lets happen now"`
-	Like       []Row             `json:"like,omitempty" doc:"closed incidents of the same class"`
+	Now             time.Time         `json:"now"`
+	Text            string            `json:"text,omitempty"`
+	Informant       string            `json:"informant,omitempty"`
+	Asset           Asset             `json:"asset,omitzero"`
+	Plan            PlanName          `json:"plan"`
+	Facts           map[string]string `json:"facts,omitempty"`
+	Advice          Advice            `json:"advice,omitzero"`
+	Stages          []Phase           `json:"stages,omitempty"`
+	Clocks          []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
+	Timeline        []Line            `json:"timeline" doc:"the oldest first"`
+	Path            []Hop             `json:"path,omitempty"`
+	Tasks           []Task            `json:"tasks,omitempty"`
+	Chains          []Chain           `json:"chains,omitempty"`
+	Forms           []Form            `json:"forms,omitempty" doc:"this site's drafts"`
+	Reports         []Report          `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
+	Members         []Member          `json:"members,omitempty"`
+	Files           []File            `json:"files,omitempty"`
+	Receivers       []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
+	DeliveryPreview Delivery          `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
+	ConfirmBy       time.Time         `json:"confirm_by,omitzero"`
+	Indicators      string            `json:"indicators,omitempty"`
+	Public          Public            `json:"public,omitzero"`
+	Offers          []Offer           `json:"offers,omitempty" doc:"what else the plan lets happen now"`
+	SimilarCases    []Row             `json:"like,omitempty" doc:"closed incidents of the same class"`
 
 	InCharge        InCharge        `json:"in_charge,omitzero" doc:"of an incident"`
-	People          []Confirmation  `json:"people,omitempty" doc:"of a warning or period: who was notified at this site, or has confirmed here"`
+	Confirmations   []Confirmation  `json:"people,omitempty" doc:"of a warning or period: who was notified at this site, or has confirmed here"`
 	Vulnerabilities []Vulnerability `json:"vulnerabilities,omitempty"`
 	Attackers       []string        `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
 	Summary         string          `json:"summary,omitempty" doc:"of a period"`
@@ -140,13 +140,13 @@ type Phase struct {
 type Offer struct {
 	Name  Word  `json:"name"`
 	Entry Entry `json:"entry"`
-	// Ask lists the keys of Entry.Attrs that the user must fill in.
-	Ask  []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
-	Form string   `json:"form,omitempty" doc:"whose draft goes with it"`
-	Sign bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
-	// Foreign means that the caller does not hold the role, so Entry.Stated must name the person who decided.
-	Foreign bool     `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
-	Refusal *Refusal `json:"refusal,omitempty" doc:"why not yet"`
+	// Prompts lists the keys of Entry.Attrs that the user must fill in.
+	Prompts []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
+	Form    string   `json:"form,omitempty" doc:"whose draft goes with it"`
+	Sign    bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
+	// OnBehalf means that the caller does not hold the role, so Entry.Stated must name the person who decided.
+	OnBehalf bool     `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
+	Refusal  *Refusal `json:"refusal,omitempty" doc:"why not yet"`
 }
 
 // States of a clock.
@@ -174,16 +174,16 @@ type Clock struct {
 	// Due is zero if the plan gives no numeric limit, as with "at once".
 	Due time.Time `json:"due,omitzero" doc:"absent where the plan prints no number"`
 	// Alarm is when an "at once" clock, which has no Due, raises an alarm.
-	Alarm    time.Time `json:"alarm,omitzero" doc:"when a clock without a number turns red"`
-	Again    time.Time `json:"again,omitzero" doc:"when the next progress report is expected"`
-	Done     time.Time `json:"done,omitzero"`
-	Received time.Time `json:"received,omitzero" doc:"by the receiver's site"`
+	Alarm         time.Time `json:"alarm,omitzero" doc:"when a clock without a number turns red"`
+	NextReportDue time.Time `json:"again,omitzero" doc:"when the next progress report is expected"`
+	Done          time.Time `json:"done,omitzero"`
+	Received      time.Time `json:"received,omitzero" doc:"by the receiver's site"`
 	// Unproven means that no receipt or answered call confirms Done yet.
 	Unproven bool          `json:"unproven,omitempty" doc:"done is the sender's word so far"`
 	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
 	LateBy   time.Duration `json:"late_by_ns,omitempty"`
-	// May marks the action as optional.
-	May         bool   `json:"may,omitempty" doc:"a right, not a duty"`
+	// Optional marks the action as optional.
+	Optional    bool   `json:"may,omitempty" doc:"a right, not a duty"`
 	Past        bool   `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
 	Provisional bool   `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
 	Clause      string `json:"clause,omitempty"`
@@ -212,7 +212,7 @@ type Line struct {
 	To        []Word          `json:"to,omitempty"`
 	Attrs     map[string]Word `json:"said,omitempty"`
 	Text      string          `json:"text,omitempty"`
-	Stated    string          `json:"stated,omitempty"`
+	DecidedBy string          `json:"stated,omitempty"`
 	Corrected bool            `json:"corrected,omitempty"`
 	Unsigned  bool            `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
 	// Objection is set if the plan would have refused the event, given all events now known. The event still counts.
@@ -236,13 +236,13 @@ type Hop struct {
 
 // Task is a step of a procedure, a duty from the plan, or a task that a user has added.
 type Task struct {
-	ID     string    `json:"id"`
-	Do     Word      `json:"do"`
-	Owner  string    `json:"owner,omitempty"`
-	Due    time.Time `json:"due,omitzero"`
-	Done   time.Time `json:"done,omitzero"`
-	Who    Person    `json:"who,omitzero"`
-	Clause string    `json:"clause,omitempty"`
+	ID          string    `json:"id"`
+	Description Word      `json:"do"`
+	Owner       string    `json:"owner,omitempty"`
+	Due         time.Time `json:"due,omitzero"`
+	Done        time.Time `json:"done,omitzero"`
+	Who         Person    `json:"who,omitzero"`
+	Clause      string    `json:"clause,omitempty"`
 	// Offer completes the task. It has a Refusal while the task is blocked.
 	Offer *Offer `json:"offer,omitempty" doc:"its refusal is the lock"`
 
@@ -263,7 +263,7 @@ type Step struct {
 	Role      Word       `json:"role"`
 	At        time.Time  `json:"at,omitzero"`
 	Who       Person     `json:"who,omitzero"`
-	Stated    string     `json:"stated,omitempty"`
+	DecidedBy string     `json:"stated,omitempty"`
 	Unsigned  bool       `json:"unsigned,omitempty" doc:"is owed a signature"`
 	Signature *Signature `json:"signature,omitempty"`
 	Offer     *Offer     `json:"offer,omitempty" doc:"of the next step, and of one that is owed a signature"`
@@ -345,14 +345,14 @@ type Member struct {
 
 // File is evidence attached to a case. Its content stays at the site where it was attached.
 type File struct {
-	Name  string        `json:"name"`
-	SM3   string        `json:"sm3"`
-	Bytes int64         `json:"bytes"`
-	Text  string        `json:"text,omitempty"`
-	At    time.Time     `json:"at"`
-	Who   Person        `json:"who"`
-	Site  identity.Site `json:"site"`
-	Here  bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
+	Name       string        `json:"name"`
+	SM3        string        `json:"sm3"`
+	Bytes      int64         `json:"bytes"`
+	Text       string        `json:"text,omitempty"`
+	At         time.Time     `json:"at"`
+	Who        Person        `json:"who"`
+	Site       identity.Site `json:"site"`
+	StoredHere bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
 }
 
 // Receiver is a site or unit that a warning or period is addressed to. Each change of colour must be confirmed again.
@@ -374,8 +374,8 @@ type Public struct {
 	Approval *Step  `json:"approval,omitempty"`
 }
 
-// Conduct counts an office's or unit's reports by outcome.
-type Conduct struct {
+// ReportingStats counts an office's or unit's reports by outcome.
+type ReportingStats struct {
 	Site    identity.Site `json:"site"`
 	Who     Word          `json:"who"`
 	OnTime  int           `json:"on_time,omitempty"`

@@ -77,7 +77,7 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 		return refusal("升级要更高的颜色，降级要更低的", "raising takes a graver colour, lowering a milder one")
 	case e.What == confirmed && e.Attrs["event"] != a.id():
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
-	case e.What == confirmed && len(e.To) > 0 && e.Stated == "":
+	case e.What == confirmed && len(e.To) > 0 && e.DecidedBy == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
 	case e.What == confirmed && len(e.To) == 0 && c.hasConfirmed(e.Who, e.Unit):
 		return alreadyDone()
@@ -308,13 +308,13 @@ func (r *Receiver) apply(e *event) {
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
 		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
-	case e.Stated != "":
+	case e.DecidedBy != "":
 		r.Confirmed = e.At
-		r.Who = e.Stated
+		r.Who = e.DecidedBy
 		r.Via = cmp.Or(e.Attrs["via"], byPhone)
 	default:
 		r.Confirmed = e.At
-		r.Who = cmp.Or(e.Who.Full, e.Who.Name)
+		r.Who = cmp.Or(e.Who.FullName, e.Who.Name)
 	}
 }
 
@@ -361,10 +361,10 @@ func (c *caseState) hasConfirmed(who Person, unit string) bool {
 // confirmed it here.
 func (c *caseState) confirmations() (list []Confirmation) {
 	a := c.announcement()
-	if a == nil || c.notified == nil {
+	if a == nil || c.noticeRecipients == nil {
 		return nil
 	}
-	people, _ := c.notified(c.number + "/news/" + a.id()) // on error, the people who have confirmed are still shown
+	people, _ := c.noticeRecipients(c.number + "/news/" + a.id()) // on error, the people who have confirmed are still shown
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
 	add := func(addressee Addressee) int {
@@ -402,7 +402,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 			i, ok := byAccount[e.Who.Name]
 			if !ok {
 				unit, _ := findUnit(units, e.Unit)
-				i = add(Addressee{Account: e.Who.Name, Name: cmp.Or(e.Who.Full, e.Who.Name), Unit: unit.Name})
+				i = add(Addressee{Account: e.Who.Name, Name: cmp.Or(e.Who.FullName, e.Who.Name), Unit: unit.Name})
 			}
 			markConfirmed(i, e.At, "")
 		}

@@ -33,13 +33,13 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		issuer.refuses(officer, n, entry(warningIssued), "wrong order")
 		is(t, "[]", near.list(officer, Filter{}))
 		issuer.approve(n)
-		is(t, "[440106 440106archives 440106school 440111?] confirm", issuer.view(n).waiting(), near.view(n).Urgent.ID)
+		is(t, "[440106 440106archives 440106school 440111?] confirm", issuer.view(n).waiting(), near.view(n).NextDeadline.ID)
 
 		v := must(near.View(t.Context(), archives, n))
 		is(t, "蓝色，Ⅳ级（一般） 0 true", v.Reports[0].Fields[1].Value, len(v.Receivers), v.Text == "")
 		near.enter(archives, n, v.clock(confirmClock).Offer.Entry)
 		near.enter(officer, n, entry(confirmed), entry(TaskDone, "task", "duty.24-hour duty"))
-		issuer.enter(officer, n, Entry{What: confirmed, To: []string{sibling}, Stated: "温国辉"}, entry(Reminded))
+		issuer.enter(officer, n, Entry{What: confirmed, To: []string{sibling}, DecidedBy: "温国辉"}, entry(Reminded))
 		pass(time.Hour)
 		is(t, "[440106school] [duty.24-hour duty]", top.view(n).waiting(), top.view(n).Receivers[0].Done)
 		is(t, "[archives school] [school] [school]", near.told("news")[0].Units, near.told("news")[1].Units,
@@ -58,13 +58,13 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 
 		top.enter(officer, n, entry(TaskAdded, "until", "2000-01-02 09:00").saying("关闭外网端口"))
 		tasks := near.view(n).Tasks
-		is(t, "配合国家和省、市统一行动 关闭外网端口 2000-01-02 09:00", tasks[0].Do.ZH, tasks[1].Do.ZH, tasks[1].Due.Format(minuteLayout))
+		is(t, "配合国家和省、市统一行动 关闭外网端口 2000-01-02 09:00", tasks[0].Description.ZH, tasks[1].Description.ZH, tasks[1].Due.Format(minuteLayout))
 
 		issuer.enter(officer, n, entry(PublicDrafted).saying("请及时升级"))
 		issuer.refuses(officer, n, entry(PublicCleared), "drafted")
 		issuer.enter(analyst, n, entry(PublicCleared))
 		top.enter(officer, n, entry(warningCleared))
-		is(t, "false 黄伟 0", far.view(n).Active, top.view(n).Public.Approval.Who.Full,
+		is(t, "false 黄伟 0", far.view(n).Active, top.view(n).Public.Approval.Who.FullName,
 			top.IgnoredEvents()+far.IgnoredEvents())
 	})
 }
@@ -84,7 +84,7 @@ func TestAKeyPeriodWantsAReportEachDay(t *testing.T) {
 		is(t, "true 2 []", home.view(n).Active, len(home.view(n).Tasks), other.list(officer, Filter{}))
 		pass(3 * day)
 		v := home.view(n)
-		is(t, "false 1 2000-01-02 1", v.Active, v.Late, v.Urgent.Period, len(home.told("due/key-day")))
+		is(t, "false 1 2000-01-02 1", v.Active, v.Late, v.NextDeadline.Period, len(home.told("due/key-day")))
 		is(t, "平安", must(above.Register(t.Context(), officer, county, "key-day")).Records[0].Text)
 		above.enter(officer, n, entry(closed))
 		is(t, "closed", home.view(n).Stage.EN)

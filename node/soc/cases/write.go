@@ -86,7 +86,7 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 		if err := e.signReceipt(ch.caseState, ev); err != nil {
 			return nil, err
 		}
-		ev.Error = e.Offset().Abs().Round(time.Second)
+		ev.Error = e.ClockOffset().Abs().Round(time.Second)
 		body, err := e.encode(*ev)
 		if err != nil {
 			return nil, err
@@ -114,7 +114,7 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 		}
 		defer e.writeMu.unlock()
 	}
-	e.Settle(ctx)
+	e.WaitApplied(ctx)
 	for attempt := 1; ; attempt++ {
 		ch, err := decide()
 		if err == nil {
@@ -128,7 +128,7 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 			return err
 		}
 		_, err = e.Log.Append(ctx, string(ch.Kind)+": "+action, drafts...)
-		e.Settle(ctx)
+		e.WaitApplied(ctx)
 		if !errors.Is(err, acts.ErrChanged) || attempt == attemptsMax {
 			return err
 		}
@@ -192,7 +192,7 @@ func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) 
 		return refusal("签名要本人登录", "a signature takes a person who has logged in")
 	case ev.What == Signed:
 		approval = c.byID[ev.Attrs["event"]]
-	case !canSign || ev.Stated != "" || !takesSignature(ev.What):
+	case !canSign || ev.DecidedBy != "" || !takesSignature(ev.What):
 		return nil
 	}
 	signature, err := e.Sign(ctx, who, c.documentToSign(approval))

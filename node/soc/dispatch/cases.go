@@ -120,7 +120,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
 		// For all other notices, the case itself follows up with its deadlines and receipts.
-		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.Clock && len(n.Roles) == 0,
+		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)
@@ -129,27 +129,27 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}
-	if n.Clock {
+	if n.IsDeadline {
 		m.Kind = notify.KindClock
 	}
-	if n.Duty {
+	if n.ToDutyOfficer {
 		m.To = append(m.To, notify.Address{Post: duty.Officer})
 	}
 	if n.Leader {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.Duty || svc.HasHolder(role) { // otherwise the duty officer covers the role
+		if !n.ToDutyOfficer || svc.HasHolder(role) { // otherwise the duty officer covers the role
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}
 	for _, unit := range n.Units {
 		m.To = append(m.To, notify.Address{Unit: unit})
-		if n.Everyone {
+		if n.ToWholeUnits {
 			m.To = append(m.To, svc.unitAddresses(unit)...)
 		}
 	}
-	if n.Analyst {
+	if n.ToDutyAnalyst {
 		m.To = append(m.To, notify.Address{Post: duty.Analyst})
 	}
 	for _, p := range n.People {
@@ -161,8 +161,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		return m
 	}
 	planned := svc.notifyPlan()
-	m.Urgent = m.Urgent || n.Clock && planned.ClocksBreakQuiet
-	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.Left))
+	m.Urgent = m.Urgent || n.IsDeadline && planned.ClocksBreakQuiet
+	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }
 

@@ -85,11 +85,11 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 	}
 	rules, err := o.Notifier.Rules()
 	check(t, err)
-	half := cases.Notice{Clock: true, Left: plan.HalfLeft}
+	half := cases.Notice{IsDeadline: true, TimeLeft: plan.HalfLeft}
 	for _, c := range [][2]string{
 		{fmt.Sprint(called, rules.Wait, " ", rules.QuietFrom), "[critical below medium] 5 23:00"},
 		{sent("half", half), "[] true false"},
-		{sent("over", cases.Notice{Clock: true, Left: plan.NoneLeft}), "[sms] true true"},
+		{sent("over", cases.Notice{IsDeadline: true, TimeLeft: plan.NoneLeft}), "[sms] true true"},
 		{sent("no mail channel", cases.Notice{Case: cases.Row{Kind: cases.KindTicket}}), "[sms webhook] false false"},
 	} {
 		if c[0] != c[1] {
@@ -106,7 +106,7 @@ func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 	o := underPlan(t, "")
 	check(t, o.Notify(t.Context(),
 		[]cases.Notice{
-			{Key: "k", Case: cases.Row{Title: "secret"}, Units: []string{"school"}, Everyone: true, Text: "请勿打开附件"},
+			{Key: "k", Case: cases.Row{Title: "secret"}, Units: []string{"school"}, ToWholeUnits: true, Text: "请勿打开附件"},
 		}))
 	people, err := o.Notified("k")
 	check(t, err)

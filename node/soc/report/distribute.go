@@ -246,7 +246,7 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) er
 	}
 	var drafts []acts.Draft
 	for _, r := range svc.owedReceipts(who, receivers) {
-		body, err := json.Marshal(receipt{r.Unit, cmp.Or(who.Full, who.Name)})
+		body, err := json.Marshal(receipt{r.Unit, cmp.Or(who.FullName, who.Name)})
 		if err != nil {
 			return fmt.Errorf("write a receipt: %w", err)
 		}

@@ -27,12 +27,12 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 		health := cases.Unit{Name: "卫健局"}
 		s.rows = []cases.Row{
 			{
-				Kind:    cases.KindIncident,
-				Site:    county,
-				Unit:    health,
-				Title:   "网页后门",
-				Level:   cases.Level{Rank: 3},
-				Conduct: []cases.Conduct{{Late: 1}},
+				Kind:           cases.KindIncident,
+				Site:           county,
+				Unit:           health,
+				Title:          "网页后门",
+				Level:          cases.Level{Rank: 3},
+				ReportingStats: []cases.ReportingStats{{Late: 1}},
 			},
 			{Kind: cases.KindIncident, Site: county + "01", Level: cases.Level{Rank: 2}},
 			{Kind: cases.KindIncident, Site: county, Drill: true},

@@ -79,7 +79,7 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
 	count(Faulty,
 		incident &&
-			slices.ContainsFunc(r.Conduct, func(c cases.Conduct) bool {
+			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {
 				return c.Late+c.Missing+c.False+c.Withheld > 0
 			}))
 	count(Warnings, r.Kind == cases.KindWarning && !r.Answered.IsZero())

@@ -264,7 +264,7 @@ func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
 		func(r *cases.Row) bool {
 			if s := snap.find(r.Site, r.Address); s != nil {
 				s.marks |= risk.Ticketed
-				s.marks.Set(risk.Overdue, r.Urgent != nil && r.Urgent.State == cases.Overdue)
+				s.marks.Set(risk.Overdue, r.NextDeadline != nil && r.NextDeadline.State == cases.Overdue)
 			}
 			return true
 		})

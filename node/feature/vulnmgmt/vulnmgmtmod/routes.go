@@ -143,7 +143,7 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
-			return vulns.Decide(ctx, cmp.Or(caller.Full, caller.Name), in.ID, in.Body)
+			return vulns.Decide(ctx, cmp.Or(caller.FullName, caller.Name), in.ID, in.Body)
 		})
 	handleRisk(r, api.Operation{
 		Method:  "POST",

@@ -73,15 +73,15 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 		false))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	engine := cases.New(cases.Config{
-		Log:       &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
-		Vault:     archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer),
-		Plans:     Must(defaultPlans()),
-		Directory: &dispatch.Service{Directory: dir},
-		IsLeader:  isLeader,
-		Settle:    docs.Settle,
-		Offset:    func() time.Duration { return 0 },
-		Mask:      mask,
-		Tree:      func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
+		Log:         &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
+		Vault:       archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer),
+		Plans:       Must(defaultPlans()),
+		Directory:   &dispatch.Service{Directory: dir},
+		IsLeader:    isLeader,
+		WaitApplied: docs.Settle,
+		ClockOffset: func() time.Duration { return 0 },
+		Mask:        mask,
+		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
 	})
 	t.Cleanup(func() { _ = engine.Vault.Close() })
 	return vulnmgmt.Config{

@@ -14,8 +14,8 @@ func Cases(ctx context.Context, c *api.Client, f cases.Filter) (cases.Listing, e
 }
 
 // CaseConduct returns statistics on how punctually offices and units have reported.
-func CaseConduct(ctx context.Context, c *api.Client, f cases.Filter) ([]cases.Conduct, error) {
-	return api.Get[[]cases.Conduct](ctx, c, RouteCaseConduct, caseQuery(f))
+func CaseConduct(ctx context.Context, c *api.Client, f cases.Filter) ([]cases.ReportingStats, error) {
+	return api.Get[[]cases.ReportingStats](ctx, c, RouteCaseConduct, caseQuery(f))
 }
 
 // OpenCase opens a case.

@@ -222,7 +222,7 @@ in the console.`,
 			entry := cases.Entry{Attrs: map[string]string{}}
 			f.StringVar(&entry.By, "by", "", "in which role")
 			f.StringVar(&entry.Text, "text", "", "what there is to say")
-			f.StringVar(&entry.Stated, "stated", "", "who of that office said so")
+			f.StringVar(&entry.DecidedBy, "stated", "", "who of that office said so")
 			f.Func("to", "a role", appendFlagValue(&entry.To))
 			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&entry.Groups))
 			f.Func("at", "when it happened", parseTimeFlag(&entry.At))

@@ -125,8 +125,8 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		ID:      "case-conduct",
 		Summary: "Late, missing, false and withheld reports, by office and unit",
 	},
-		func(ctx context.Context, caller cases.Caller, f *cases.Filter) ([]cases.Conduct, error) {
-			return engine.Conduct(ctx, caller, *f)
+		func(ctx context.Context, caller cases.Caller, f *cases.Filter) ([]cases.ReportingStats, error) {
+			return engine.ReportingStats(ctx, caller, *f)
 		})
 	HandleCase(router, engine, api.Operation{
 		Method:  "GET",

@@ -46,29 +46,29 @@ func (m *Module) openCases() error {
 			Logger:  m.Log.With("part", "cases"),
 			Lasting: true,
 		},
-		Vault:       vault,
-		Clock:       m.Clock,
-		Plans:       plans,
-		Lineage:     &m.Lineage,
-		Tree:        m.caseTree,
-		IsLeader:    m.Cluster.IsLeader,
-		Settle:      m.WaitApplied,
-		Alerts:      m.hopOf,
-		Directory:   m.dispatch.Service,
-		Notify:      m.dispatch.Service.Notify,
-		Messenger:   m.dispatch.Service,
-		Notified:    m.dispatch.Service.Notified,
-		Groups:      m.groups,
-		SiteName:    (&siteNames{load: m.siteNames}).lookup,
-		Installed:   m.Cred.SiteCertificate().NotBefore(),
-		Restored:    restores.Open(m.Documents()).Last,
-		Sign:        m.signDocument,
-		Verify:      m.verifyDocument,
-		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
+		Vault:            vault,
+		Clock:            m.Clock,
+		Plans:            plans,
+		Lineage:          &m.Lineage,
+		Tree:             m.caseTree,
+		IsLeader:         m.Cluster.IsLeader,
+		WaitApplied:      m.WaitApplied,
+		Alerts:           m.hopOf,
+		Directory:        m.dispatch.Service,
+		Notify:           m.dispatch.Service.Notify,
+		Messenger:        m.dispatch.Service,
+		NoticeRecipients: m.dispatch.Service.Notified,
+		Groups:           m.groups,
+		SiteName:         (&siteNames{load: m.siteNames}).lookup,
+		Installed:        m.Cred.SiteCertificate().NotBefore(),
+		Restored:         restores.Open(m.Documents()).Last,
+		Sign:             m.signDocument,
+		Verify:           m.verifyDocument,
+		SignReceipt:      func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
-		Offset: func() time.Duration {
+		ClockOffset: func() time.Duration {
 			offset, _ := m.tree.Up.Offset() // the most recent measurement
 			return offset
 		},
@@ -90,7 +90,7 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.UnitsAndRoles(&a)
 	return cases.Caller{
-		Person: cases.Person{Name: a.Name, Full: a.FullName},
+		Person: cases.Person{Name: a.Name, FullName: a.FullName},
 		Staff:  a.HasRight(user.RightAlerts),
 		// A caller that uses an API token cannot sign.
 		CanSign:     c.Session.TokenName == "",

@@ -24,8 +24,8 @@ func List(w io.Writer, rows []cases.Row) error {
 	t := terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
 	for _, r := range rows {
 		next := ""
-		if r.Urgent != nil {
-			next = p.due(r.Urgent)
+		if r.NextDeadline != nil {
+			next = p.due(r.NextDeadline)
 		}
 		t.Row(r.Number, formatMinute(r.Opened), p.level(&r), p.stage(&r), next, r.Late, r.Unit.Name, r.Title)
 	}
@@ -33,7 +33,7 @@ func List(w io.Writer, rows []cases.Row) error {
 }
 
 // Conduct writes how punctually each office has reported.
-func Conduct(w io.Writer, rows []cases.Conduct) error {
+func Conduct(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
 	for _, r := range rows {
@@ -112,7 +112,7 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 }
 
 func (p printer) stage(r *cases.Row) string {
-	if r.Reach.Missed() && r.Closed.IsZero() {
+	if r.Delivery.Missed() && r.Closed.IsZero() {
 		return p.word(r.Stage) + p.T(", nobody notified")
 	}
 	return p.word(r.Stage)
@@ -121,17 +121,17 @@ func (p printer) stage(r *cases.Row) string {
 // notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
 func (p printer) notificationSummary(v *cases.View) string {
 	messages := map[string]string{
-		cases.Reached:      "notified",
-		cases.ReachPending: "notification pending",
-		cases.ReachFailed:  "nobody was notified: every channel has failed",
-		cases.ReachNobody:  "nobody was notified: the unit has no person with an account or a channel",
+		cases.DeliveryReached: "notified",
+		cases.DeliveryPending: "notification pending",
+		cases.DeliveryFailed:  "nobody was notified: every channel has failed",
+		cases.DeliveryNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
-	r := v.Reach
+	r := v.Delivery
 	if v.Sent.IsZero() {
-		r = v.Preview
+		r = v.DeliveryPreview
 		messages = map[string]string{
-			cases.ReachPending: "would notify",
-			cases.ReachNobody:  "would notify nobody: the unit has no person with an account or a channel",
+			cases.DeliveryPending: "would notify",
+			cases.DeliveryNobody:  "would notify nobody: the unit has no person with an account or a channel",
 		}
 	}
 	var people []string
@@ -173,7 +173,7 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 func (p printer) tasks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("done", "who", "task…")
 	for _, task := range v.Tasks {
-		t.Row(formatMinute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Do))
+		t.Row(formatMinute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Description))
 	}
 	return t
 }
@@ -182,7 +182,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
 		for _, s := range chain.Steps {
-			who := cmp.Or(s.Stated, p.name(s.Who))
+			who := cmp.Or(s.DecidedBy, p.name(s.Who))
 			if s.Unsigned {
 				who += p.T(" (owes the signature)")
 			}
@@ -218,7 +218,7 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 				what = append(what, p.T(key)+"="+p.word(l.Attrs[key]))
 			}
 		}
-		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.Stated),
+		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.DecidedBy),
 			joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
 	}
 	return t
@@ -264,12 +264,12 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 func (p printer) arguments(o *cases.Offer) string {
 	args := []string{shellQuote(o.Entry.What)}
 	for _, key := range slices.Sorted(maps.Keys(o.Entry.Attrs)) {
-		if !slices.Contains(o.Ask, key) {
+		if !slices.Contains(o.Prompts, key) {
 			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
 	// Ask names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
-	for _, key := range o.Ask {
+	for _, key := range o.Prompts {
 		if key == "text" {
 			args = append(args, "--text …")
 		} else {
@@ -283,7 +283,7 @@ func (p printer) arguments(o *cases.Offer) string {
 		args = append(args, "--to", shellQuote(to))
 	}
 	// The role is not the user's own, so the user must name the person of that office who made the statement.
-	if o.Foreign {
+	if o.OnBehalf {
 		args = append(args, "--stated …")
 	}
 	if o.Refusal != nil {
@@ -323,7 +323,7 @@ func (p printer) name(who cases.Person) string {
 	if who.Name == "(operator)" {
 		return p.T(who.Name)
 	}
-	return cmp.Or(who.Full, who.Name)
+	return cmp.Or(who.FullName, who.Name)
 }
 
 func (p printer) words(list []cases.Word) string {

@@ -113,7 +113,7 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 	values := map[string]string{
 		"收件":   addressees(doc),
 		"日期":   printed.Date,
-		"填报人":  cmp.Or(doc.Who.Full, doc.Who.Name),
+		"填报人":  cmp.Or(doc.Who.FullName, doc.Who.Name),
 		"电话":   from.Phone,
 		"发文机关": printed.Issuer,
 		"编号":   doc.Case.Number,
@@ -178,7 +178,7 @@ func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trus
 		return "待签", "待签"
 	}
 	if step.Signature == nil {
-		who = cmp.Or(step.Stated, step.Who.Full, step.Who.Name) + "（待补签）"
+		who = cmp.Or(step.DecidedBy, step.Who.FullName, step.Who.Name) + "（待补签）"
 		return who, who
 	}
 	claim, err := Verify(doc, step.Role.EN, step.Signature, trust)
@@ -199,7 +199,7 @@ func Register(r *cases.RecordList) spreadsheet.Table {
 		for _, name := range r.Fields {
 			row = append(row, record.Fields[name])
 		}
-		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.Full, record.Who.Name),
+		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.FullName, record.Who.Name),
 			map[bool]string{true: "是"}[record.Late]))
 	}
 	return t

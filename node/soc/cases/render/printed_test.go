@@ -37,7 +37,7 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 		{func(p *cases.Document) { p.Case.Number = "43" }, "签名无效"},
 		{func(p *cases.Document) { p.Case.Drill = true }, "签名无效"},
 		{func(p *cases.Document) { p.Approvals[0].Role.EN = "vice mayor" }, "签名无效"},
-		{func(p *cases.Document) { p.Approvals[0].Signature, p.Approvals[0].Stated = nil, "刘建国" }, "刘建国（待补签）"},
+		{func(p *cases.Document) { p.Approvals[0].Signature, p.Approvals[0].DecidedBy = nil, "刘建国" }, "刘建国（待补签）"},
 	} {
 		p := signed()
 		c.change(p)
