@@ -9,7 +9,7 @@ import (
 )
 
 // refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
-// event's role.
+// event's role. c.here is this site, and c.Site is the site that the case belongs to.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) ||
 		c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
@@ -74,6 +74,7 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil,
 		e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
 		return alreadyDone() // a repeat would restart its clocks
+	// A running response may be started again only after the incident has been regraded.
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):
 		return alreadyDone()
 	case e.What == regraded && c.grading() != nil && e.Attrs["level"] == c.grading().Attrs["level"]:
@@ -92,7 +93,8 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	return c.refuseUnmetPrecondition(e)
 }
 
-// refuseUnmetPrecondition refuses an event whose own conditions are not met, apart from the order of grading and response.
+// refuseUnmetPrecondition refuses an event whose own conditions are not met, apart from the order of grading and
+// response.
 func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 	switch {
 	case e.What == Dismissed && c.first(responseStarted) != nil:
@@ -146,8 +148,8 @@ func (c *caseState) refuseClosing() *Refusal {
 		return c.refuseUntil(Summarised)
 	}
 	for _, deadline := range c.evaluated.Clocks {
-		// k is a deadline. Rule.Done lists the events that meet it, and is empty for a report. May marks it as
-		// optional.
+		// Rule.Done lists the events that meet the deadline, and is empty for a report. Optional deadlines and those
+		// without a fixed time do not block closing.
 		if len(deadline.Rule.Done) > 0 && !deadline.Done() && !deadline.May && !deadline.Due.Ends().IsZero() {
 			r := c.refuseUntil(deadline.Rule.Done[0].Event)
 			r.Clause = deadline.Clause
@@ -176,6 +178,7 @@ func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
 		Clause:  r.Clause,
 		Needs:   c.officeName(r.Needs),
 	}
+	// Needs is either a role, or a sentence in the form "Chinese | English".
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
 		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}

@@ -28,7 +28,7 @@ type archivedEvent struct {
 	Event   event         `json:"event"`
 }
 
-// archivedEvents returns the events of a case that are in the vault.
+// archivedEvents returns the events of a case that are in the vault, the archive of closed cases.
 func (e *Engine) archivedEvents(ctx context.Context, number string) (events []*event, err error) {
 	content, err := e.Vault.Get(ctx, archiveKeyPrefix+number)
 	if errors.Is(err, archive.ErrUnknown) {
@@ -130,6 +130,7 @@ func (e *Engine) archiveCase(
 	if err != nil {
 		return nil, err
 	}
+	// The act that reserved the case's number is released too.
 	claim, err := e.Log.Read(numberClaim(c.here, number))
 	return append(releasable, claim[0]...), err
 }

@@ -18,7 +18,8 @@ import (
 // caseState is the state of a case, derived from its events, as one site sees it at one time.
 type caseState struct {
 	*head
-	number           string
+	number string
+	// here is the local site. The embedded Site is the site that the case belongs to.
 	here             identity.Site
 	tree             *topology.Lineage
 	now              time.Time
@@ -39,6 +40,7 @@ type caseState struct {
 	byID      map[string]*event
 	quotaUsed map[quotaKey]int
 	evalCase  eval.Case
+	// evaluated holds the level, deadlines and approval chains that the plan yields for evalCase.
 	evaluated *eval.View
 
 	deliveryPreview Delivery // set only when the case is shown
@@ -70,6 +72,7 @@ func voidBackdatedOpenings(number string, events []*event, here identity.Site) [
 	var first *event
 	for i, e := range events {
 		switch {
+		// This event is not an opening.
 		case findOpening(number, events[i:i+1]) == nil:
 		case first == nil:
 			first = e
@@ -90,6 +93,7 @@ func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 	p := *edition.Plan
 	p.Registers = nil
 	for _, r := range edition.Registers {
+		// Keep the case's own register, and those that are kept during periods of the case's mode.
 		if r.ID == h.Register || r.During != "" && r.During == h.Mode {
 			p.Registers = append(p.Registers, r)
 		}
@@ -170,8 +174,10 @@ func (c *caseState) isTrusted(e *event) bool {
 		return false
 	}
 	switch {
+	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
 	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.here:
 		return false
+	// A record needs a register, and built-in events take no form.
 	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
 		e.hasForm() && builtinEvents[e.What] != "":
 		return false
@@ -185,7 +191,8 @@ func (c *caseState) isTrusted(e *event) bool {
 	case !c.hasValidSigner(e):
 		return false
 	}
-	// The origin must be able to act for the role, unless it only records what the person named in DecidedBy decided.
+	// The origin must be able to act for the role, unless it only records the decision of the person named in
+	// DecidedBy.
 	return e.By == "" || e.DecidedBy != "" || c.isRoleAt(e.By, e.origin())
 }
 
@@ -266,8 +273,8 @@ func (c *caseState) applyCorrections() {
 	}
 }
 
-// isCorrectable reports whether an attribute of an event may be corrected. Attributes that gates and chains were
-// evaluated on may not, and a document is corrected by a new version.
+// isCorrectable reports whether an attribute of an event may be corrected. Attributes on which the plan's preconditions
+// and approval chains were evaluated may not, and a document is corrected by a new version.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, isFact := c.plan.Fact(key)
 	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) &&

@@ -39,10 +39,11 @@ func bySoonest(a, b *Clock) int {
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
 }
 
-// clocks returns all clocks that are open or have a verdict.
+// clocks returns all deadlines that are open or have a verdict, such as on time or late.
 func (c *caseState) clocks() []clock {
 	list, closing := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
+		// In a warning, each site shows only the deadlines of roles at its own depth in the tree.
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
@@ -81,6 +82,7 @@ func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 		slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
 }
 
+// newClock converts a deadline that the plan's evaluator derived to its displayed form, and sets its state.
 func (c *caseState) newClock(derived eval.Clock) clock {
 	k := clock{derived: derived, Clock: Clock{
 		ID:          derived.ID,
@@ -100,6 +102,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	var lastReport time.Time
 	if derived.Rule != nil {
 		k.Within = localizeSpan(c.plan, derived.Rule.Within)
+		// Rule.Again is the interval between progress reports.
 		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
 			lastReport = c.lastMatching(func(e *event) bool {
 				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
@@ -204,6 +207,7 @@ func receiversOf(clock *eval.Clock) []string {
 // showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
 func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	switch rule := deadline.derived.Rule; {
+	// Nothing remains to be done, so there is no offer.
 	case !deadline.isOpen() && deadline.NextReportDue.IsZero():
 	case deadline.approval != nil:
 		deadline.Offer = c.stepOf(who, deadline.approval).Offer
@@ -246,6 +250,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	if rule := deadline.derived.Rule; rule != nil && deadline.isOpen() {
 		if rule.Extend != nil {
 			deadline.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": deadline.ID}})
+			// Without an extension rule, the deadline can be moved by entering the event that sets it.
 		} else if len(rule.SetBy) > 0 {
 			deadline.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}
@@ -253,7 +258,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	return deadline.Clock
 }
 
-// reportingStats counts the reports of a case by responsible party.
+// reportingStats counts the reports of a case by responsible party and by punctuality.
 func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 	countsFor := func(role string) *ReportingStats {
 		key := ReportingStats{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}

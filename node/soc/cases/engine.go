@@ -53,21 +53,23 @@ type Notice struct {
 	TimeLeft      string      // time left until the deadline: plan.HalfLeft or plan.NoneLeft
 }
 
-// Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName,
-// Installed, Sign, Verify and SignReceipt are required.
+// Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, NoticeRecipients, Groups,
+// SiteName, Installed, Sign, Verify and SignReceipt are required.
 type Config struct {
-	Log              *acts.Log // must keep its acts permanently
-	Clock            *clockguard.Guard
-	Plans            *activeplan.Service
-	Vault            *archive.Vault
-	Directory        Directory
-	Lineage          *topology.Lineage
-	Tree             func() (Tree, error)
-	IsLeader         func() bool
-	Restored         func() (time.Time, error) // when the site was last restored; zero if never
-	WaitApplied      func(context.Context)     // blocks until this node has applied all of its site's commits
-	ClockOffset      func() time.Duration      // offset of this site's clock from its parent's
-	Mask             func(text string) string
+	Log         *acts.Log // must keep its acts permanently
+	Clock       *clockguard.Guard
+	Plans       *activeplan.Service
+	Vault       *archive.Vault
+	Directory   Directory
+	Lineage     *topology.Lineage
+	Tree        func() (Tree, error)
+	IsLeader    func() bool
+	Restored    func() (time.Time, error) // when the site was last restored; zero if never
+	WaitApplied func(context.Context)     // blocks until this node has applied all of its site's commits
+	ClockOffset func() time.Duration      // offset of this site's clock from its parent's
+	// Mask hides personal data in text that leaves the site.
+	Mask func(text string) string
+	// Alerts returns an alert group as one step of an attack, and the site that the group came from.
 	Alerts           func(ctx context.Context, group string) (Hop, identity.Site, error)
 	Notify           func(context.Context, []Notice) error
 	Messenger        Messenger
@@ -244,8 +246,8 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 	return v, err
 }
 
-// Document returns a printable document of a case. which is the name of a form for a draft, or the ID of an event for a
-// report or an approval.
+// Document returns a printable document of a case. formOrEventID is the name of a form for a draft, or the ID of an
+// event for a report or an approval.
 func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID string) (Document, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {

@@ -34,8 +34,8 @@ var requiredAttrs = map[string][]string{
 	UsersWarned: {"text"}, VulnerabilityAdded: {"vulnerability"}, AttackersNamed: {"text"}, Summarised: {"text"},
 }
 
-// parseEntry converts an entry to an event, with stored names and with defaults filled in. It validates the entry
-// itself, but not against the plan's rules.
+// parseEntry converts an entry to an event, with defaults filled in and with names in their stored (English) form. It
+// validates the entry itself, but not against the plan's rules.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	e := &event{
 		What: c.plan.StoredName("event", in.What),
@@ -264,6 +264,7 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 func (c *caseState) fillReportParties(who Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
 		for _, k := range c.evaluated.Clocks {
+			// Skip deadlines that are met, are not for a report, or have another channel or other receivers.
 			if k.Done() || len(k.Rule.Done) > 0 || k.Via != via || len(e.To) > 0 && !oneOf(e.To[0], k.To...) {
 				continue
 			}
@@ -325,7 +326,7 @@ func (c *caseState) checkTargets(e *event) error {
 }
 
 // checkCorrection checks the fields and the time of a correction. The fields are checked only if the corrected event,
-// other, is one of this site's.
+// target, is one of this site's.
 func (c *caseState) checkCorrection(e, target *event, isOwn bool) error {
 	for key := range e.Attrs {
 		if isOwn && !oneOf(key, "event", "reason") && !c.isCorrectable(target, key) {

@@ -62,7 +62,8 @@ type texts struct {
 	People    []Recipient       `json:"people,omitempty"` // set with Delivery; like Informant, it never leaves the site
 }
 
-// event is the body of an act. Its JSON names are part of the storage format.
+// event is one step in the history of a case, stored as the body of an act. What is its kind, By the role that acted,
+// To the receivers, and Who the user who entered it. Its JSON names are part of the storage format.
 type event struct {
 	What  string        `json:"what"`
 	At    time.Time     `json:"at"`
@@ -163,6 +164,8 @@ func (e *Engine) maskTexts(t texts) texts {
 	return out
 }
 
+// decode parses the event in an act. For this site's own events it restores the unmasked texts and computes the storage
+// that a unit is charged for.
 func (e *Engine) decode(a acts.Act) (*event, error) {
 	ev := &event{}
 	if err := json.Unmarshal(a.Body, ev); err != nil {

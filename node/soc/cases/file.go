@@ -20,7 +20,8 @@ import (
 const FileBytesMax = 8 << 20
 
 const (
-	filesMax   = 100 // per case, for one site's staff
+	filesMax = 100 // per case, for one site's staff
+	// pieceBytes leaves one byte of each log entry for the piece's number.
 	pieceBytes = wire.ActBodyBytesMax - 1
 )
 
@@ -44,7 +45,7 @@ func (c *caseState) fileKey(sm3 string) acts.Case {
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }
 
 func (u Upload) check() (*File, error) {
-	// Here means that this site stores the content. Otherwise only the digest and size are recorded.
+	// StoredHere means that this site stores the content. Otherwise only the digest and size are recorded.
 	f := &File{SM3: u.SM3, Bytes: u.Bytes, StoredHere: len(u.Content) > 0}
 	if f.StoredHere {
 		f.SM3 = sm3Of(u.Content)

@@ -78,6 +78,7 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 		}
 		for i, field := range f.Fields {
 			switch v, ok := e.Fields[field.Name]; {
+			// The event does not set this field of this form.
 			case !ok || e.Attrs["form"] != f.EN:
 			case e.What == drafted:
 				fields[i] = FormItem{
@@ -279,6 +280,7 @@ func (c *caseState) approvals(
 	f *plan.Form, site identity.Site, text map[string]string,
 ) (steps []plan.Sign, taken []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
+		// Drop the steps of roles at other sites, and the notice approver's step if this text needs none.
 		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})
 	for _, s := range steps {
@@ -325,6 +327,8 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 			out.Send = appendOffer(out.Send, c.offer(who, in))
 		}
 	}
+	// f.For lists the events that send the form. A notice or warning has one way to be sent; a report has one for each
+	// deadline.
 	if what := f.For[0].Event; what != reported {
 		if c.Kind == KindWarning {
 			what = c.nextAnnouncement()
@@ -388,6 +392,7 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		}
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
+			// Offer to sign for a report from below until a person at this site has done so.
 			if c.tree.Above(c.here, e.origin()) &&
 				!slices.ContainsFunc(r.Receipts, func(r Receipt) bool {
 					return r.Site == c.here && r.Who != Person{}

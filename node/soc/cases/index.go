@@ -23,10 +23,11 @@ type indexEntry struct {
 	ignoredEvents int
 }
 
-// index follows the act log. Idle cases cost nothing, because only the earliest due time is examined.
+// index holds the cases in the ledger. It follows the act log, in which each event of a case is one act. Idle cases
+// cost nothing, because only the earliest due time is examined.
 type index struct {
 	mu                          ctxMutex
-	readPosition, releasedCount uint64 // how far the log has been read
+	readPosition, releasedCount uint64 // how far the log has been read, and how many acts had been removed from it by then
 	calendar                    *plan.Calendar
 	clock                       clockWatch
 	entries                     map[string]*indexEntry
@@ -126,7 +127,8 @@ func (e *Engine) indexAct(a acts.Act) {
 	}
 }
 
-// dropArchived forgets the events that have moved to the archive. If any event of a case has moved, its oldest has.
+// dropArchived forgets the events that have moved to the archive. held reports whether the log still has the event at a
+// position. If any event of a case has moved, its oldest has.
 func (i *index) dropArchived(held func(place uint64) bool) {
 	for number, entry := range i.entries {
 		if held(entry.events[0].act.Place) {

@@ -96,8 +96,8 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	return n
 }
 
-// reminderJobs returns the reminders for a clock. The responsible party is reminded at half time. At the deadline its
-// leader is notified too, and so is the tier above, by its own clock.
+// reminderJobs returns the reminders for a clock (a deadline). The responsible party is reminded at half time. At the
+// deadline its leader is notified too, and so is the tier above, by its own clock.
 func (c *caseState) reminderJobs(k clock) (list []job) {
 	responsibleDepth := c.depthOf(k.derived.From)
 	if c.Kind == KindPeriod {
@@ -119,7 +119,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	}
 	responsibleHere := responsibleDepth == depth(c.here)
 	end := cmp.Or(k.Due, k.Alarm)
-	// Again is when the next progress report is due.
+	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
 	if responsibleHere && !k.NextReportDue.IsZero() {
 		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
@@ -173,6 +173,7 @@ func (c *caseState) updateJobs() (list []job) {
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
 		// The remaining notices apply only to open cases other than warnings and periods.
 		case !open || c.Kind.isBroadcast():
+		// The program drafted this ticket from alerts, and it has not been assessed yet.
 		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
 			c.first(assessed) == nil:
 			n = &Notice{
@@ -180,6 +181,7 @@ func (c *caseState) updateJobs() (list []job) {
 				ToDutyOfficer: true,
 				ToDutyAnalyst: true,
 			}
+		// The staff have acted on a ticket that was sent, so its unit is notified.
 		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) &&
 			e.Unit == "" &&
 			c.first(noticeSent) != nil:
@@ -275,6 +277,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	everybody := func(Receiver) bool { return true }
 	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
 	addNotice("news/"+announcement.id(), time.Time{}, title, everybody)
+	// Remind while the case is open, or shortly after the announcement that cleared the warning.
 	if at := c.after(announcement.At, c.plan.Warning.Remind); !at.IsZero() &&
 		(c.closingEvent() == nil || c.closingEvent() == announcement && c.now.Sub(at) < maxClearingReminderDelay) {
 		key := "remind/" + announcement.id()

@@ -71,6 +71,7 @@ func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) &&
 		oneOf(f.Class, "", r.Class.EN) &&
 		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
+		// The scope matches the case's site, a site above it, or a site that a warning or period is sent down to.
 		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) ||
 			r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
 		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
@@ -300,7 +301,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 
 func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False + s.Withheld }
 
-// ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most faults first.
+// ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most violations
+// first.
 func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]ReportingStats, error) {
 	list := []ReportingStats{}
 	indexOf := map[addressee]int{}

@@ -50,6 +50,7 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
 	maps.Copy(placeholders, in.Attrs)
 	in.Attrs = placeholders
+	// The placeholder name lets the dry run pass even if the caller does not hold the role.
 	in.DecidedBy = "-"
 	if oneOf("text", o.Prompts...) {
 		in.Text = "-"
@@ -150,7 +151,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 				slices.ContainsFunc(c.evaluated.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
-	// undone holds the events that must be repeated because a later event, such as a new draft, has invalidated them.
+	// invalidated holds the events that must be repeated because a later event, such as a new draft, has invalidated
+	// them.
 	invalidated := map[string]bool{}
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
@@ -174,6 +176,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		patterns = append(patterns, g.For...)
 	}
 	for _, k := range c.plan.Clocks {
+		// Add the events that start the deadline of a report or of a procedure.
 		if applies(k.Procedure, k.Levels) && (len(k.Done) == 0 || k.Procedure != "") {
 			patterns = append(patterns, k.After...)
 		}
@@ -245,6 +248,7 @@ type chain struct {
 	attrs   map[string]string
 }
 
+// chains returns the approval chains that apply to the case now.
 func (c *caseState) chains() (list []chain) {
 	if c.Kind == KindWarning {
 		return c.warningChains()
@@ -262,6 +266,8 @@ func (c *caseState) chains() (list []chain) {
 		}
 		for _, s := range ch.steps {
 			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool {
+				// The step's role acted or, for a notification, received it. The event is the chain's own or names its
+				// subject.
 				return e.What == s.Event.EN && (e.By == s.Who || e.What == informed && oneOf(s.Who, e.To...)) &&
 					(e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN)
 			}))

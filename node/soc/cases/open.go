@@ -35,6 +35,7 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 	if err != nil {
 		return View{}, err
 	}
+	// Each hop is an alert group as one step of the attack. The first one supplies the defaults.
 	if len(hops) > 0 {
 		first := hops[0]
 		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"),
@@ -162,6 +163,7 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	switch h.Kind {
 	case KindIncident:
 	case KindTicket:
+		// The default severity is 3, medium.
 		h.Severity = cmp.Or(in.Severity, 3)
 		if h.Unit.ID == "" || !listed && len(units) > 0 {
 			return nil, invalidf("a ticket goes to a unit of the directory of %s, and %q is none", h.Site, h.Unit.ID)
@@ -195,6 +197,7 @@ func (e *Engine) checkSites(h *head) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
 	}
+	// At this point the case is either a warning or period of this site, or another kind of case for a site below.
 	if h.Kind.isBroadcast() != (h.Site == e.Log.Site) {
 		return invalidf("warnings and periods are this site's own and name targets; other cases name their site")
 	}

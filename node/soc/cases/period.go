@@ -12,7 +12,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Modes of periods that end with a summary.
+// Modes of periods that end with a summary. A period is a case for a span of days with special duties.
 const (
 	exercise     = "exercise"
 	specialCheck = "special_check"

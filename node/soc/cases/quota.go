@@ -14,7 +14,8 @@ const (
 	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics
 )
 
-// Quotas of one unit, which leave capacity for the staff and for other units.
+// Quotas of one unit (an organisation that the site looks after), which leave capacity for the staff and for other
+// units.
 const (
 	unitCostlyEventsMax = 50 // per case; all units together get half of costlyEventsMax
 	unitEventsMax       = 200

@@ -23,7 +23,8 @@ type Delivery struct {
 
 // Recipient is a person of a unit, with the status of each route to that person: inbox, phone, or a kind of channel.
 type Recipient struct {
-	Name    string   `json:"name"`
+	Name string `json:"name"`
+	// Via lists the routes that have accepted the message, and Waiting those that have not yet.
 	Via     []string `json:"via,omitempty" doc:"ways that have taken the message"`
 	Waiting []string `json:"waiting,omitempty" doc:"ways that have yet to"`
 	Failed  []string `json:"failed,omitempty"`
@@ -81,8 +82,8 @@ func (c *caseState) lastDeliveryReport(sent *event) *event {
 	})
 }
 
-// deliveryStatus returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call, also
-// counts as reached.
+// deliveryStatus returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call,
+// also counts as reached.
 func (c *caseState) deliveryStatus() Delivery {
 	sent := c.last(noticeSent)
 	if sent == nil || c.Kind != KindTicket {
@@ -115,7 +116,8 @@ func (c *caseState) deliveryStatus() Delivery {
 	return r
 }
 
-// deliveryCheckJobs returns the job by which the ticket's site checks its notice until all deliveries have ended.
+// deliveryCheckJobs returns the job by which the ticket's site checks its notice until all deliveries have ended. done
+// holds the keys of completed jobs; "news/" is the job that sends the notice.
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
 	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {

@@ -139,6 +139,8 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	if site != c.here {
 		return out, nil
 	}
+	// This register records the filing of emergency plans. Unfiled means that the plan in force is not the newest one
+	// filed.
 	if r.FilesPlan {
 		newest := c.lastMatching(func(e *event) bool {
 			return e.What == Recorded && e.Head != nil && e.Attrs["replaces"] == ""
@@ -239,6 +241,7 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.here):
 		return invalidf("this site has made no record %q", old)
 	}
+	// r.Expires names the field that holds the record's expiry date.
 	if typed := fields[r.Expires]; typed != "" {
 		fields = maps.Clone(fields)
 		fields[r.Expires] = storedDate(strings.TrimSpace(typed), c.plan.Zone)
@@ -279,8 +282,8 @@ func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	return c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
 }
 
-// deadline returns a record's deadline. It counts from the time given in the record, or else from the record's first
-// version, so a correction gains no time.
+// deadline returns a record's deadline. It counts from the time in the field named d.After, or else from the record's
+// first version, so a correction gains no time.
 func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
 	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
@@ -297,7 +300,8 @@ func (c *caseState) firstVersion(e *event) *event {
 	return e
 }
 
-// missedDeadline reports whether a record gives a completion time after its deadline.
+// missedDeadline reports whether a record gives a completion time, in the field that a deadline's Fill names, after
+// that deadline.
 func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
 		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
@@ -329,7 +333,8 @@ func (c *caseState) recordClocks() (list []clock) {
 				Start:  start,
 				Due:    due,
 				Remind: plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))},
-				Open:   []string{""},
+				// One unnamed outstanding receiver keeps the clock open.
+				Open: []string{""},
 			})
 			k.record = e
 			list = append(list, k)

@@ -56,7 +56,8 @@ func emptyFields(fields map[string]string, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return fields[name] != "" })
 }
 
-// missingFields lists the fields that keep a record from being complete.
+// missingFields lists the fields that keep a record from being complete: the empty fields of the checklist and, for
+// each rule whose condition holds, the fields that it requires to be filled or to have a certain value.
 func missingFields(r *plan.RecordList, fields map[string]string) []string {
 	missing := emptyFields(fields, r.Checklist)
 	for _, need := range r.Needs {
@@ -108,6 +109,7 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 			return err
 		}
 	}
+	// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
 	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
 		if since, ok := parseDueTime(e.Fields[d.After],
 			c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
@@ -119,6 +121,7 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	}
 	// A new record replaces the existing record with the same key. A correction must not take another record's key.
 	switch same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) }); {
+	// No other record has this key.
 	case same == nil || same == old:
 	case old != nil:
 		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
@@ -262,7 +265,8 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 // choicesMax bounds the values that a reference column offers, the newest first.
 const choicesMax = 500
 
-// referenceValues returns the values that a reference column accepts.
+// referenceValues returns the values that a reference column accepts: those of the field column.Other in the register
+// column.Register.
 func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (values []string, _ error) {
 	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", column.Register)
 	if errors.Is(err, ErrUnknown) {

@@ -15,10 +15,13 @@ import (
 // RecordListDetails holds the data derived from a register's rules. It is filled only when a single register is
 // requested.
 type RecordListDetails struct {
-	Columns  []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
-	Sums     []RecordSums   `json:"sums,omitempty"`
-	Approval bool           `json:"approval,omitempty" doc:"somebody else approves each record: post said.replaces and said.approves"`
-	Unfiled  bool           `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
+	Columns []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
+	Sums    []RecordSums   `json:"sums,omitempty"`
+	// Approval means that a second person must approve each record, by posting the attributes "replaces" and
+	// "approves".
+	Approval bool `json:"approval,omitempty" doc:"somebody else approves each record: post said.replaces and said.approves"`
+	// Unfiled means that the register records the filing of plans, and the plan in force is not the newest one filed.
+	Unfiled bool `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
 }
 
 // RecordColumn describes the values that a field accepts.
@@ -94,10 +97,12 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		written := c.previous(e)
 		out.Approver, out.Approved, out.Who, out.At = e.Who, e.At, written.Who, written.At
 	}
+	// r.Settled names the field that marks a record as finished. A finished record does not expire.
 	if due := c.expiry(r, e); !due.At.IsZero() && e.Fields[r.Settled] == "" {
 		out.Expired = c.now.After(due.Ends())
 	}
 	for _, d := range r.Deadlines {
+		// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
 		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
 			if out.Ages == nil {
 				out.Ages = map[string]int{}

@@ -56,13 +56,14 @@ type Unit struct {
 
 // Opening is a request for a new case.
 type Opening struct {
-	Kind       Kind              `json:"kind" enum:"incident,ticket,warning,period"`
-	Title      string            `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
-	Text       string            `json:"text,omitempty" maxLength:"4000" doc:"what was found; of a warning, the assessment"`
-	Site       identity.Site     `json:"site,omitempty" maxLength:"12" doc:"whose case it is: this site or one below; default: that of the alerts, or this one"`
-	Unit       string            `json:"unit,omitempty" maxLength:"100" doc:"ID or name; default: the owner of the address"`
-	Address    string            `json:"address,omitempty" maxLength:"64" doc:"of the asset concerned; default: the target of the alerts"`
-	Source     string            `json:"source,omitempty" enum:",alert,hand,above,unit,public,department,weakness,check"`
+	Kind    Kind          `json:"kind" enum:"incident,ticket,warning,period"`
+	Title   string        `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
+	Text    string        `json:"text,omitempty" maxLength:"4000" doc:"what was found; of a warning, the assessment"`
+	Site    identity.Site `json:"site,omitempty" maxLength:"12" doc:"whose case it is: this site or one below; default: that of the alerts, or this one"`
+	Unit    string        `json:"unit,omitempty" maxLength:"100" doc:"ID or name; default: the owner of the address"`
+	Address string        `json:"address,omitempty" maxLength:"64" doc:"of the asset concerned; default: the target of the alerts"`
+	Source  string        `json:"source,omitempty" enum:",alert,hand,above,unit,public,department,weakness,check"`
+	// Informant names the person who reported the matter, with contact details. It never leaves this site.
 	Informant  string            `json:"informant,omitempty" maxLength:"200" doc:"who told of it, and how to reach them; no other site can read it"`
 	Groups     []string          `json:"groups,omitempty" maxItems:"50" doc:"IDs of alert groups"`
 	Class      string            `json:"class,omitempty" maxLength:"100"`
@@ -78,10 +79,12 @@ type Opening struct {
 	Tasks      []string          `json:"tasks,omitempty" maxItems:"50" doc:"what is to be done, beyond what the plan says"`
 	Fields     map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"`
 	Drill      bool              `json:"drill,omitempty"`
-	Unverified bool              `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
+	// Unverified means that no analyst has confirmed Text yet, so the ticket or warning is not sent at once.
+	Unverified bool `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
 }
 
-// Entry is a request to record an event in a case. Views contain prefilled entries; see Offer.
+// Entry is a request to record an event in a case. What is the kind of event, By the role that acted, and To the
+// receivers. Views contain prefilled entries; see Offer.
 type Entry struct {
 	What  string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
 	By    string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`

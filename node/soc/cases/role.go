@@ -66,7 +66,7 @@ func (c *caseState) holdsRole(who Caller, role string) bool {
 	return c.isRoleAt(role, c.here) && (!c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role))
 }
 
-// signers returns the roles that take an event as a step of some chain.
+// signers returns the roles that may enter this kind of event as a step of some approval chain.
 func (c *caseState) signers(what string) (roles []string) {
 	if oneOf(what, informed, filed) || isAnswer(what) { // the role of such a step is its receiver
 		return nil
@@ -132,6 +132,8 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 // roleMatters reports whether any rule could depend on the role that enters an event.
 func (c *caseState) roleMatters(e *event) bool {
 	reserved := func(s plan.Step) bool { return len(s.By) > 0 }
+	// The role matters for an extension, a step of an approval chain, a gate (a precondition in the plan) that names
+	// roles, and a step of a procedure if any step is reserved for certain roles.
 	return e.What == extended || c.inChain(e.What) ||
 		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool {
 			return len(g.By) > 0 && (matchesEvent(g.For, e.What) || e.Attrs["step"] != "")
@@ -142,7 +144,8 @@ func (c *caseState) roleMatters(e *event) bool {
 			})
 }
 
-// canSee reports whether the caller may see a case.
+// canSee reports whether the caller may see a case. A unit's user sees the warnings and periods that were sent to this
+// site, the unit's own incidents, and its tickets once they are sent.
 func (e *Engine) canSee(who Caller, r *Row) bool {
 	switch {
 	case who.Staff:

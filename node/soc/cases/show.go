@@ -22,7 +22,7 @@ func (c *caseState) level() Level {
 	return levelOf(c.plan, c.evaluated.Level)
 }
 
-// row returns the case's entry in a list.
+// row returns the case's entry in a list. clocks are the case's deadlines.
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
@@ -163,8 +163,8 @@ func (c *caseState) zeroIfFuture(t time.Time) time.Time {
 // hopsMax bounds an attack path.
 const hopsMax = 200
 
-// attackPath returns the steps of the attack in order. A group that is added again replaces its earlier step with the newer
-// count.
+// attackPath returns the steps of the attack in order. An alert group that is added again replaces its earlier step
+// with the newer count.
 func (c *caseState) attackPath() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
 		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
@@ -190,8 +190,9 @@ func (c *caseState) members() (list []Member) {
 	return list
 }
 
-// canRead reports whether the caller may read an event. A unit may read its ticket. In other cases it may read only its
-// own events and the announcements.
+// canRead reports whether the caller may read an event. Staff may read all events. A unit's user may read announcements
+// and the unit's own events. In a ticket, the user may also read all other events except records of sent notices and
+// delivery statuses.
 func (c *caseState) canRead(who Caller, e *event) bool {
 	return who.Staff || e.What != notified && e.Delivery == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
 		e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
@@ -261,6 +262,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		if i := slices.IndexFunc(tasks, func(t task) bool {
 			return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"])
 		}); i >= 0 {
+			// The plan's task text may begin with a generic office, which is replaced with that office's actual name.
 			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Description)
 		}
 		lines = append(lines, l)
@@ -281,7 +283,8 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		Timeline:   c.timeline(who, tasks),
 		Files:      c.files(who),
 		Indicators: c.Indicators,
-		Offers:     c.offers(who),
+		// Offers are the prefilled entries that the caller can submit next.
+		Offers: c.offers(who),
 	}
 	for _, k := range c.clocksOf(who, clocks) {
 		v.Clocks = append(v.Clocks, c.showClock(who, k))
@@ -325,12 +328,14 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 		cleared := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
 		})
+		// A plan.ApprovalStep is one approval step; here it is the approval of the text for the public.
 		step := c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}
 		v.Public = Public{draft.Text, draft.Who, &step}
 	}
+	// Approval chains and draft forms are shown only at the case's site and above it.
 	if !c.tree.Contains(c.here, c.Site) {
 		return
 	}

@@ -61,7 +61,8 @@ type Level struct {
 	Name Word   `json:"name"`
 }
 
-// View is the state derived from a case's events, for one caller at one time.
+// View is the state derived from a case's events, for one caller at one time. "The plan" in this file is the emergency
+// plan under which the case is handled, and a unit is an organisation that a site looks after.
 type View struct {
 	Row
 	Now             time.Time         `json:"now"`
@@ -144,7 +145,7 @@ type Offer struct {
 	Prompts []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
 	Form    string   `json:"form,omitempty" doc:"whose draft goes with it"`
 	Sign    bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
-	// OnBehalf means that the caller does not hold the role, so Entry.Stated must name the person who decided.
+	// OnBehalf means that the caller does not hold the role, so Entry.DecidedBy must name the person who decided.
 	OnBehalf bool     `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
 	Refusal  *Refusal `json:"refusal,omitempty" doc:"why not yet"`
 }
@@ -182,7 +183,7 @@ type Clock struct {
 	Unproven bool          `json:"unproven,omitempty" doc:"done is the sender's word so far"`
 	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
 	LateBy   time.Duration `json:"late_by_ns,omitempty"`
-	// Optional marks the action as optional.
+	// Optional means that the action is allowed but not required.
 	Optional    bool   `json:"may,omitempty" doc:"a right, not a duty"`
 	Past        bool   `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
 	Provisional bool   `json:"provisional,omitempty" doc:"the calendar does not reach that far"`

@@ -140,6 +140,7 @@ var spanUnits = map[plan.Unit]string{
 }
 
 func localizeSpan(p *plan.Plan, s plan.Span) Word {
+	// A span without a number is a term such as "at once".
 	switch s.N {
 	case 0:
 		return localize(p, "due", s.Word)
@@ -172,6 +173,8 @@ func nameOf(edition *activeplan.Edition) PlanName {
 	return PlanName{ID: edition.ID, Name: Word(edition.Name), Version: edition.Version, Digest: edition.Digest}
 }
 
+// advise returns the level that the tables recommend for the facts, with the answers that decide it and the open facts
+// that could raise it.
 func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 	row := eval.Advise(p, tables, facts)
 	if row == nil {

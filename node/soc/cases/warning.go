@@ -62,6 +62,7 @@ func (c *caseState) nextAnnouncement() string {
 	return warningCleared
 }
 
+// refuseWarning enforces the rules on announcing and confirming a warning or period. A lower Level is more severe.
 func (c *caseState) refuseWarning(e *event) *Refusal {
 	if !c.Kind.isBroadcast() {
 		return nil
@@ -100,6 +101,8 @@ const confirmClock = "confirm"
 // confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
+	// There is no deadline without an open announcement for this site, for the issuing site itself, or after the
+	// confirmation.
 	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site ||
 		c.confirmation(unit) != nil {
 		return nil
@@ -111,7 +114,8 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 		After: a.What,
 		Start: a.At,
 		Due:   plan.Due{At: c.after(a.At, within)},
-		Open:  []string{""},
+		// One unnamed outstanding receiver keeps the clock open.
+		Open: []string{""},
 	})
 	k.Within = localizeSpan(c.plan, within)
 	return []clock{k}
@@ -308,6 +312,7 @@ func (r *Receiver) apply(e *event) {
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
 		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
+	// The confirmation was recorded on behalf of another person.
 	case e.DecidedBy != "":
 		r.Confirmed = e.At
 		r.Who = e.DecidedBy

@@ -95,6 +95,7 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 		// log can detect a concurrent write.
 		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: isCommutative(ev.What)}
 		for _, seen := range ch.allEvents {
+			// Place is the position in the log, and is zero for an event that is not committed yet.
 			if !d.Unjudged && seen.act.Place > 0 && seen.act.Case == d.Case {
 				d.Seen = append(d.Seen, seen.act)
 			}
