@@ -98,8 +98,8 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 		return nil, err
 	}
 	var content, want []byte
-	for _, at := range positions {
-		record, err := v.recordAt(ctx, at)
+	for _, position := range positions {
+		record, err := v.recordAt(ctx, position)
 		if err != nil {
 			return nil, err
 		}
@@ -116,17 +116,17 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	return content, nil
 }
 
-func (v *Vault) recordAt(ctx context.Context, at uint64) (found []byte, err error) {
+func (v *Vault) recordAt(ctx context.Context, at uint64) (result []byte, err error) {
 	_, err = v.journal.Read(ctx, at, func(position uint64, record []byte) bool {
 		if position == at {
-			found = bytes.Clone(record)
+			result = bytes.Clone(record)
 		}
 		return false
 	})
-	if err == nil && found == nil {
+	if err == nil && result == nil {
 		err = ErrUnknown
 	}
-	return found, err
+	return result, err
 }
 
 // catalogueBatchSize is the number of entries written to the catalogue in one transaction.
@@ -159,7 +159,7 @@ func (v *Vault) Update(ctx context.Context) error {
 				batch = append(batch, entry{
 					header,
 					position,
-					recordMark(record),
+					recordFingerprint(record),
 					v.blindTags(header.Tags),
 					v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
 				})
@@ -184,18 +184,18 @@ func (v *Vault) Update(ctx context.Context) error {
 	}
 }
 
-// recordMark returns the last 16 bytes of an encrypted record, which identify it uniquely.
-func recordMark(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
+// recordFingerprint returns the last 16 bytes of an encrypted record, which identify it uniquely.
+func recordFingerprint(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
 
 // resume continues at the end of the catalogue if the journal has the same record there. Otherwise, as after a restore,
 // it discards the catalogue.
 func (v *Vault) resume(ctx context.Context) error {
-	if position, mark := v.lastIndexed(); position > 0 {
+	if position, fingerprint := v.lastIndexed(); position > 0 {
 		record, err := v.recordAt(ctx, position)
 		if err != nil && !errors.Is(err, ErrUnknown) {
 			return err
 		}
-		if bytes.Equal(recordMark(record), mark) {
+		if bytes.Equal(recordFingerprint(record), fingerprint) {
 			v.next = position + 1
 			return nil
 		}

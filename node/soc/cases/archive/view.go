@@ -40,8 +40,8 @@ type catalogue struct {
 // entry is the catalogue's data for one journal record.
 type entry struct {
 	pieceHeader
-	position            uint64
-	mark, tags, summary []byte
+	position                   uint64
+	fingerprint, tags, summary []byte
 }
 
 func (c *catalogue) openFile() error {
@@ -92,17 +92,17 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 
 // lastIndexed returns the position and mark of the last indexed record. The position is 0 if there is no readable
 // catalogue.
-func (c *catalogue) lastIndexed() (position uint64, mark []byte) {
+func (c *catalogue) lastIndexed() (position uint64, fingerprint []byte) {
 	if _, err := os.Stat(c.file); err != nil || c.openFile() != nil {
 		return 0, nil
 	}
 	_ = c.view(func(b *bbolt.Bucket) { // on error the catalogue is rebuilt
 		if v := b.Get([]byte(keyLast)); len(v) > 8 {
 			position = binary.BigEndian.Uint64(v)
-			mark = bytes.Clone(v[8:])
+			fingerprint = bytes.Clone(v[8:])
 		}
 	})
-	return position, mark
+	return position, fingerprint
 }
 
 func piecesKey(name string, digest []byte) []byte {
@@ -123,7 +123,7 @@ func (c *catalogue) addEntries(batch []entry) error {
 		for _, e := range batch {
 			position := binary.BigEndian.AppendUint64(nil, e.position)
 			put(fmt.Sprintf("%s%05d", piecesKey(e.Name, e.Digest), e.Piece), position)
-			put(keyLast, append(position, e.mark...))
+			put(keyLast, append(position, e.fingerprint...))
 			// An item becomes visible only with its last piece.
 			if e.Piece < e.Pieces-1 {
 				continue
