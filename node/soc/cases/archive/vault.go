@@ -44,12 +44,14 @@ type pieceHeader struct {
 	Pieces int    `json:"pieces"`
 }
 
-// Vault gives one node access to the archive.
+// Vault gives one node access to the archive. Items are stored, encrypted, in the journal. The catalogue is this node's
+// index of them.
 type Vault struct {
 	journal Journal
 	sealer  *gmcrypto.Sealer
 	catalogue
 
+	// updating is a lock that lets only one Update run at a time.
 	updating chan struct{}
 	next     uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
 }
@@ -156,6 +158,7 @@ func (v *Vault) Update(ctx context.Context) error {
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
 			// A record that does not decode is from an earlier epoch of the site, whose key is lost. It is skipped.
 			if header, _, err := v.decodeRecord(record); err == nil {
+				// An entry holds the header, the position, the fingerprint, the blinded tags and the encrypted summary.
 				batch = append(batch, entry{
 					header,
 					position,

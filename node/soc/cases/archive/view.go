@@ -23,7 +23,7 @@ const (
 	prefixPiece   = "p" // name, digest, piece → position
 	prefixTags    = "t" // order → blinded tags
 	prefixSummary = "c" // order → encrypted summary
-	keyLast       = "l" // → position and mark of the last record
+	keyLast       = "l" // → position and fingerprint of the last record
 )
 
 // catalogue is a local index of the archived items. It can be rebuilt from the journal.
@@ -90,8 +90,8 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 	}))
 }
 
-// lastIndexed returns the position and mark of the last indexed record. The position is 0 if there is no readable
-// catalogue.
+// lastIndexed returns the position and fingerprint of the last indexed record. The position is 0 if there is no
+// readable catalogue.
 func (c *catalogue) lastIndexed() (position uint64, fingerprint []byte) {
 	if _, err := os.Stat(c.file); err != nil || c.openFile() != nil {
 		return 0, nil
@@ -105,6 +105,8 @@ func (c *catalogue) lastIndexed() (position uint64, fingerprint []byte) {
 	return position, fingerprint
 }
 
+// piecesKey returns the key prefix of the pieces of one version of an item. It includes the first 8 bytes of the
+// digest.
 func piecesKey(name string, digest []byte) []byte {
 	return fmt.Appendf(nil, "%s%s\x00%.8x/", prefixPiece, name, digest)
 }
@@ -170,6 +172,7 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []b
 	})
 }
 
+// hasAll reports whether itemTags contains every wanted tag. Both are concatenated hashes of tagBytes bytes each.
 func hasAll(itemTags, wanted []byte) bool {
 	for ; len(wanted) > 0; wanted = wanted[tagBytes:] {
 		if !bytes.Contains(itemTags, wanted[:tagBytes]) {
