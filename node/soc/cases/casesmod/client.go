@@ -13,9 +13,9 @@ func Cases(ctx context.Context, c *api.Client, f cases.Filter) (cases.Listing, e
 	return api.Get[cases.Listing](ctx, c, RouteCases, caseQuery(f))
 }
 
-// CaseConduct returns statistics on how punctually offices and units have reported.
-func CaseConduct(ctx context.Context, c *api.Client, f cases.Filter) ([]cases.ReportingStats, error) {
-	return api.Get[[]cases.ReportingStats](ctx, c, RouteCaseConduct, caseQuery(f))
+// CasePunctuality returns statistics on how punctually offices and units have reported.
+func CasePunctuality(ctx context.Context, c *api.Client, f cases.Filter) ([]cases.ReportingStats, error) {
+	return api.Get[[]cases.ReportingStats](ctx, c, RouteCasePunctuality, caseQuery(f))
 }
 
 // OpenCase opens a case.

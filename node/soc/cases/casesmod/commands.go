@@ -93,7 +93,7 @@ func (k caseKind) lateness() command.Command {
 			if err != nil {
 				return err
 			}
-			all, err := CaseConduct(ctx, c, *filter)
+			all, err := CasePunctuality(ctx, c, *filter)
 			if err != nil {
 				return err
 			}
@@ -131,7 +131,7 @@ func (k caseKind) show() command.Command {
 }
 
 func (k caseKind) open() command.Command {
-	texts := map[caseKind]struct{ args, summary, help, example string }{
+	text := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
 			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]",
 			"open an incident, from alerts or by hand",
@@ -152,10 +152,10 @@ func (k caseKind) open() command.Command {
 	}[k]
 	return k.command(command.Command{
 		Name: "open",
-		Args: "[TITLE] " + texts.args +
+		Args: "[TITLE] " + text.args +
 			" [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]",
-		Summary: texts.summary,
-		Help:    texts.help,
+		Summary: text.summary,
+		Help:    text.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			opening := k.openingFlags(f)
@@ -173,7 +173,7 @@ func (k caseKind) open() command.Command {
 			}
 			return printCase(f, &v, casetext.Brief)
 		},
-	}, texts.example)
+	}, text.example)
 }
 
 func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
@@ -345,12 +345,12 @@ func readUpload(path string) (cases.Upload, error) {
 		return cases.Upload{}, err
 	}
 	defer file.Close()
-	var head bytes.Buffer
+	var content bytes.Buffer
 	digest := gmcrypto.NewSM3()
-	n, err := io.Copy(digest, io.MultiReader(io.TeeReader(io.LimitReader(file, cases.FileBytesMax), &head), file))
+	n, err := io.Copy(digest, io.MultiReader(io.TeeReader(io.LimitReader(file, cases.FileBytesMax), &content), file))
 	u := cases.Upload{Name: filepath.Base(path), SM3: hex.EncodeToString(digest.Sum(nil)), Bytes: n}
 	if n <= cases.FileBytesMax {
-		u.Content = head.Bytes()
+		u.Content = content.Bytes()
 	}
 	return u, err
 }

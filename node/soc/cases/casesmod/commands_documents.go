@@ -188,8 +188,8 @@ func planEvaluateCommand() command.Command {
     fengsui plan evaluate case.json`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			var want gmcrypto.Fingerprint
-			f.TextVar(&want, "root", want, "")
+			var wantRoot gmcrypto.Fingerprint
+			f.TextVar(&wantRoot, "root", wantRoot, "")
 			if err := f.ParseArgs(args, 1, 1, "the export of a case"); err != nil {
 				return err
 			}
@@ -199,7 +199,7 @@ func planEvaluateCommand() command.Command {
 			}
 			export, root, err := casefile.Open(file)
 			// Without --root, any root is accepted.
-			if err == nil && cmp.Or(want, root) != root {
+			if err == nil && cmp.Or(wantRoot, root) != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)
 			}
 			if err != nil {

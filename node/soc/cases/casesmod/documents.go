@@ -64,8 +64,10 @@ func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 	return render.Document(sent, from, m.Cred.Trust)
 }
 
-// Seal signs an export with the site's key.
-func (m *Module) Seal(export *cases.Export) ([]byte, error) { return casefile.Seal(export, m.Signer()) }
+// SignExport signs an export with the site's key.
+func (m *Module) SignExport(export *cases.Export) ([]byte, error) {
+	return casefile.Seal(export, m.Signer())
+}
 
 // Study returns an outline of the plan, compared with a draft or another version as q requests.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {

@@ -16,18 +16,18 @@ import (
 
 // Routes of cases.
 const (
-	RouteCases          = api.Prefix + "/cases"
-	RouteCasesDue       = api.Prefix + "/cases/due"
-	RouteCaseConduct    = api.Prefix + "/cases/conduct"
-	RouteCaseVocabulary = api.Prefix + "/cases/vocabulary"
-	RouteCaseAdvice     = api.Prefix + "/cases/advice"
-	RouteCase           = api.Prefix + "/cases/{number}"
-	RouteCaseEvents     = api.Prefix + "/cases/{number}/events"
-	RouteCaseForm       = api.Prefix + "/cases/{number}/forms/{form}"
-	RouteCaseFiles      = api.Prefix + "/cases/{number}/files"
-	RouteCaseFile       = api.Prefix + "/cases/{number}/files/{sm3}"
-	RouteRegisters      = api.Prefix + "/registers"
-	RouteRegister       = api.Prefix + "/registers/{id}"
+	RouteCases           = api.Prefix + "/cases"
+	RouteCasesDue        = api.Prefix + "/cases/due"
+	RouteCasePunctuality = api.Prefix + "/cases/conduct"
+	RouteCaseVocabulary  = api.Prefix + "/cases/vocabulary"
+	RouteCaseAdvice      = api.Prefix + "/cases/advice"
+	RouteCase            = api.Prefix + "/cases/{number}"
+	RouteCaseEvents      = api.Prefix + "/cases/{number}/events"
+	RouteCaseForm        = api.Prefix + "/cases/{number}/forms/{form}"
+	RouteCaseFiles       = api.Prefix + "/cases/{number}/files"
+	RouteCaseFile        = api.Prefix + "/cases/{number}/files/{sm3}"
+	RouteRegisters       = api.Prefix + "/registers"
+	RouteRegister        = api.Prefix + "/registers/{id}"
 )
 
 // CasesPort gives routes the case engine, and a function that identifies the caller.
@@ -121,7 +121,7 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		})
 	HandleCase(router, engine, api.Operation{
 		Method:  "GET",
-		Path:    RouteCaseConduct,
+		Path:    RouteCasePunctuality,
 		ID:      "case-conduct",
 		Summary: "Late, missing, false and withheld reports, by office and unit",
 	},

@@ -112,7 +112,7 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 			if err != nil {
 				return "", nil, err
 			}
-			file, err := m.Seal(export)
+			file, err := m.SignExport(export)
 			return in.Number + ".json", file, err
 		})
 	HandleFile(router, engine, api.Operation{
