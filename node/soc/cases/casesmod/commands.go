@@ -19,7 +19,8 @@ import (
 	"fengsui/node/soc/cases/casetext"
 )
 
-// caseKind builds the commands that incidents, tickets and warnings have in common.
+// caseKind builds the commands that incidents, tickets and warnings have in common. These three kinds of case follow
+// the site's emergency response plan ("the plan"), which defines their classes, roles, forms and deadlines.
 type caseKind cases.Kind
 
 const (
@@ -80,6 +81,8 @@ func (k caseKind) list() command.Command {
 	}, "--state open")
 }
 
+// lateness returns the command that shows how punctually each office has reported. A delayed report was sent in time
+// but arrived late. False and withheld reports are those that a higher site has found to be so.
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
 		Name:    "lateness",
@@ -176,6 +179,8 @@ func (k caseKind) open() command.Command {
 	}, text.example)
 }
 
+// openingFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
+// which no statistics count. --field sets a field of the case's form, and --group links an alert group.
 func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
 	opening := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
 	f.StringVar(&opening.Text, "text", "", "what was found")
@@ -204,6 +209,8 @@ func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
 	return opening
 }
 
+// enter returns the command that records an event in a case. --by names the role that acted, and --stated the person in
+// that role's office on whose word the event is entered.
 func (k caseKind) enter() command.Command {
 	texts := map[caseKind]struct{ events, example string }{
 		incidents: {"verified, reported, approved, closed", `reported via=phone answered=周敏 --by 县政府 --at 3m`},
@@ -226,6 +233,7 @@ in the console.`,
 			f.Func("to", "a role", appendFlagValue(&entry.To))
 			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&entry.Groups))
 			f.Func("at", "when it happened", parseTimeFlag(&entry.At))
+			// A maximum of -1 allows any number of arguments.
 			c, v, err := k.load(ctx, f, args, 2, -1, "the number of a case, and an event")
 			if err != nil {
 				return err
@@ -331,6 +339,7 @@ func (k caseKind) attach() command.Command {
 				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
 			}
 			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
+			// A trailing ">" aligns a column to the right.
 			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
 				return []any{file.Name, file.Bytes, file.SM3}
 			})
@@ -347,6 +356,7 @@ func readUpload(path string) (cases.Upload, error) {
 	defer file.Close()
 	var content bytes.Buffer
 	digest := gmcrypto.NewSM3()
+	// Copy the first FileBytesMax bytes to content while hashing them, and then hash the rest.
 	n, err := io.Copy(digest, io.MultiReader(io.TeeReader(io.LimitReader(file, cases.FileBytesMax), &content), file))
 	u := cases.Upload{Name: filepath.Base(path), SM3: hex.EncodeToString(digest.Sum(nil)), Bytes: n}
 	if n <= cases.FileBytesMax {

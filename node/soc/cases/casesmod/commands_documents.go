@@ -54,7 +54,8 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
-// printRegisters prints one row for each register, a record book that the emergency plan requires.
+// printRegisters prints one row for each register, a record book that the emergency plan requires. A trailing ">"
+// aligns a column to the right.
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
 		func(r cases.RecordList) []any {
@@ -210,6 +211,7 @@ func planEvaluateCommand() command.Command {
 	}
 }
 
+// printEvaluation replays an exported case and prints whether each of its deadlines was met.
 func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Fingerprint) error {
 	row, deadlines, err := export.Evaluate()
 	if err != nil {
@@ -225,6 +227,7 @@ func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Finge
 			if deadline.LateBy > 0 {
 				verdict = f.Sprintf("%s by %s", verdict, deadline.LateBy.Round(time.Second))
 			}
+			// No receipt confirms the time that the sender claims.
 			if deadline.Unproven {
 				verdict += f.T(", by the sender's word")
 			}

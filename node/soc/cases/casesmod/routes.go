@@ -14,7 +14,8 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// Routes of cases.
+// Routes of cases (incidents, tickets, warnings and periods) and of registers. "The plan" is the site's emergency
+// response plan, which defines the classes, roles, forms and deadlines ("clocks") of cases.
 const (
 	RouteCases           = api.Prefix + "/cases"
 	RouteCasesDue        = api.Prefix + "/cases/due"

@@ -20,7 +20,7 @@ import (
 	"fengsui/node/soc/plan/outline"
 )
 
-// Routes that print or export cases, and that show the plan.
+// Routes that print or export cases, and that show the emergency response plan.
 const (
 	RouteCasePrint     = RouteCaseForm + "/print"
 	RouteCaseExport    = RouteCase + "/export"
@@ -129,7 +129,8 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 			return r.What.ZH + "." + in.Format, file.Bytes(), err
 		})
 	api.Handle(router, "cases", api.Operation{
-		Method:   "POST",
+		Method: "POST",
+		// This route returns a plan as tables, with the results of a trial run and of a comparison with another plan.
 		Path:     RoutePlanStudy,
 		ID:       "study-plan",
 		ReadOnly: true,

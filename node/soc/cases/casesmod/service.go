@@ -30,6 +30,7 @@ import (
 // catalogueFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
 const catalogueFile = "cases.db"
 
+// openCases creates the case engine, and connects it to the ledger, the archive and the other modules.
 func (m *Module) openCases() error {
 	plans, err := activeplan.Open(m.Config.Plan)
 	if err != nil {
@@ -38,6 +39,8 @@ func (m *Module) openCases() error {
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
 	vault.Damaged = func() { _ = m.Inventory.PutAside(catalogueFile) } // if this fails, the file is deleted
 	m.Engine = cases.New(cases.Config{
+		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
+		// never expire.
 		Log: &acts.Log{
 			Site:    m.Site,
 			Tree:    &m.Lineage,
@@ -60,15 +63,18 @@ func (m *Module) openCases() error {
 		NoticeRecipients: m.dispatch.Service.Notified,
 		Groups:           m.groups,
 		SiteName:         (&siteNames{load: m.siteNames}).lookup,
-		Installed:        m.Cred.SiteCertificate().NotBefore(),
-		Restored:         restores.Open(m.Documents()).Last,
-		Sign:             m.signDocument,
-		Verify:           m.verifyDocument,
-		SignReceipt:      func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
+		// Installed is the time when the site was set up, and Restored looks up its last restore.
+		Installed:   m.Cred.SiteCertificate().NotBefore(),
+		Restored:    restores.Open(m.Documents()).Last,
+		Sign:        m.signDocument,
+		Verify:      m.verifyDocument,
+		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
+			// Mask personal data in the text by the rules for query answers.
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
 		ClockOffset: func() time.Duration {
+			// This is the difference between this site's clock and its parent's.
 			offset, _ := m.tree.Up.Offset() // the most recent measurement
 			return offset
 		},
@@ -161,6 +167,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	return hops, err
 }
 
+// asHop converts an alert group to one step of an attack. Own is the site's own address, if the alerts identify it.
 func asHop(g triage.Group) cases.Hop {
 	from, to := g.Parties()
 	if g.Victim != "" {
