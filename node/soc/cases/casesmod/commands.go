@@ -100,7 +100,7 @@ func (k caseKind) lateness() command.Command {
 			if err != nil {
 				return err
 			}
-			return printRows(f, all, casetext.Conduct)
+			return printRows(f, all, casetext.Punctuality)
 		},
 	}, "--since 720h")
 }

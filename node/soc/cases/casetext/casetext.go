@@ -32,12 +32,12 @@ func List(w io.Writer, rows []cases.Row) error {
 	return t.Print(p.w)
 }
 
-// Conduct writes how punctually each office has reported.
-func Conduct(w io.Writer, rows []cases.ReportingStats) error {
+// Punctuality writes how punctually each office has reported.
+func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
 	for _, r := range rows {
-		t.Row(r.Site, p.word(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld,
+		t.Row(r.Site, p.term(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld,
 			strings.Join(r.Cases, " "))
 	}
 	return t.Print(p.w)
@@ -77,8 +77,8 @@ func printerFor(w io.Writer) printer {
 	return printer{terminal.PrinterOf(w), w}
 }
 
-// word returns a term of the plan in the reader's language.
-func (p printer) word(w cases.Word) string {
+// term returns a term of the plan in the reader's language.
+func (p printer) term(w cases.Word) string {
 	if p.Language == i18n.Chinese {
 		return cmp.Or(w.ZH, w.EN)
 	}
@@ -90,8 +90,8 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	if v.Drill {
 		title = "【演练】" + title
 	}
-	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.word(v.Class),
-		v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
+	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.term(v.Class),
+		v.Unit.Name, p.Sprintf("stage: %s", p.term(v.Stage))))); err != nil {
 		return err
 	}
 	if v.Plan.Conflict != "" {
@@ -113,9 +113,9 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 
 func (p printer) stage(r *cases.Row) string {
 	if r.Delivery.Missed() && r.Closed.IsZero() {
-		return p.word(r.Stage) + p.T(", nobody notified")
+		return p.term(r.Stage) + p.T(", nobody notified")
 	}
-	return p.word(r.Stage)
+	return p.term(r.Stage)
 }
 
 // notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
@@ -164,8 +164,8 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 		if c.Unproven {
 			state += p.T(", no receipt")
 		}
-		t.Row(joinNonEmpty(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state,
-			joinNonEmpty(" → ", p.word(c.From), p.words(c.To)))
+		t.Row(joinNonEmpty(" ", p.term(c.Via), p.term(c.What)), p.due(&c), state,
+			joinNonEmpty(" → ", p.term(c.From), p.terms(c.To)))
 	}
 	return t
 }
@@ -173,7 +173,7 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 func (p printer) tasks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("done", "who", "task…")
 	for _, task := range v.Tasks {
-		t.Row(formatMinute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Description))
+		t.Row(formatMinute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.term(task.Description))
 	}
 	return t
 }
@@ -186,7 +186,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 			if s.Unsigned {
 				who += p.T(" (owes the signature)")
 			}
-			t.Row(p.word(chain.Subject), p.word(s.What), p.word(s.Role), formatMinute(s.At), who)
+			t.Row(p.term(chain.Subject), p.term(s.What), p.term(s.Role), formatMinute(s.At), who)
 		}
 	}
 	return t
@@ -212,10 +212,10 @@ func files(v *cases.View) *terminal.Table {
 func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
 	for _, l := range v.Timeline {
-		what := []string{joinNonEmpty(p.T(" to "), p.word(l.What), p.words(l.To))}
+		what := []string{joinNonEmpty(p.T(" to "), p.term(l.What), p.terms(l.To))}
 		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
-				what = append(what, p.T(key)+"="+p.word(l.Attrs[key]))
+				what = append(what, p.T(key)+"="+p.term(l.Attrs[key]))
 			}
 		}
 		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.DecidedBy),
@@ -288,7 +288,7 @@ func (p printer) arguments(o *cases.Offer) string {
 	}
 	if o.Refusal != nil {
 		args = append(args,
-			p.Sprintf(" # not yet: %s", p.word(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
+			p.Sprintf(" # not yet: %s", p.term(cases.Word{ZH: o.Refusal.Chinese(), EN: o.Refusal.Error()})))
 	}
 	return strings.Join(args, " ")
 }
@@ -307,10 +307,10 @@ func (p printer) level(r *cases.Row) string {
 	if r.Kind == cases.KindTicket {
 		return p.T(alert.Level(r.Severity).String())
 	}
-	return cmp.Or(p.word(r.Colour), r.Level.Key)
+	return cmp.Or(p.term(r.Colour), r.Level.Key)
 }
 
-func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.word(c.Within)) }
+func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.term(c.Within)) }
 
 func formatMinute(t time.Time) string {
 	if t.IsZero() {
@@ -326,12 +326,12 @@ func (p printer) name(who cases.Person) string {
 	return cmp.Or(who.FullName, who.Name)
 }
 
-func (p printer) words(list []cases.Word) string {
+func (p printer) terms(list []cases.Word) string {
 	names := make([]string, len(list))
 	for i, w := range list {
-		names[i] = p.word(w)
+		names[i] = p.term(w)
 	}
-	return joinNonEmpty(p.word(cases.Word{ZH: "、", EN: ", "}), names...)
+	return joinNonEmpty(p.term(cases.Word{ZH: "、", EN: ", "}), names...)
 }
 
 // joinNonEmpty joins the non-empty parts with sep.
