@@ -18,7 +18,8 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// List writes a table of cases, each with its next deadline.
+// List writes a table of cases, each with its next deadline. In column titles, a trailing ">" aligns the column to the
+// right, and a trailing "…" lets it be truncated.
 func List(w io.Writer, rows []cases.Row) error {
 	p := printerFor(w)
 	t := terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
@@ -77,7 +78,7 @@ func printerFor(w io.Writer) printer {
 	return printer{terminal.PrinterOf(w), w}
 }
 
-// term returns a term of the plan in the reader's language.
+// term returns a bilingual term of the emergency plan in the reader's language.
 func (p printer) term(w cases.Word) string {
 	if p.Language == i18n.Chinese {
 		return cmp.Or(w.ZH, w.EN)
@@ -111,6 +112,7 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	return nil
 }
 
+// stage returns the stage of a case, with a warning if it is still open and its notification has reached nobody.
 func (p printer) stage(r *cases.Row) string {
 	if r.Delivery.Missed() && r.Closed.IsZero() {
 		return p.term(r.Stage) + p.T(", nobody notified")
@@ -126,6 +128,7 @@ func (p printer) notificationSummary(v *cases.View) string {
 		cases.DeliveryFailed:  "nobody was notified: every channel has failed",
 		cases.DeliveryNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
+	// r is the delivery status of the notification.
 	r := v.Delivery
 	if v.Sent.IsZero() {
 		r = v.DeliveryPreview
@@ -151,6 +154,7 @@ func (p printer) notificationSummary(v *cases.View) string {
 	return joinNonEmpty(": ", p.T(messages[r.State]), joinNonEmpty(", ", people...))
 }
 
+// deadlines lists the deadlines of a case (its clocks): the action that is due, its state, and who owes it to whom.
 func (p printer) deadlines(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("owed", "due", "state", "by whom, to whom…")
 	for _, c := range v.Clocks {
@@ -178,6 +182,8 @@ func (p printer) tasks(v *cases.View) *terminal.Table {
 	return t
 }
 
+// approvals lists the steps of each approval chain. Stated names the approver if another user entered the step for
+// them.
 func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
@@ -214,6 +220,7 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 	for _, l := range v.Timeline {
 		what := []string{joinNonEmpty(p.T(" to "), p.term(l.What), p.terms(l.To))}
 		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
+			// IDs and hashes mean nothing to a reader.
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
 				what = append(what, p.T(key)+"="+p.term(l.Attrs[key]))
 			}
