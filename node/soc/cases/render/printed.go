@@ -86,6 +86,7 @@ func (s Sender) qualifyRole(role string) string {
 	// the name of a site of that tier may end.
 	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range sameTier {
+		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
 		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(s.Site, endings) != s.Site {
 			return s.Site + rest
 		}
@@ -125,6 +126,7 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 	for _, f := range doc.Fields {
 		values[f.Name] = f.Value
 	}
+	// The default template is a "To:" line followed by the form.
 	for line := range strings.Lines(cmp.Or(doc.Template, "送：{收件}\n[表格]")) {
 		line = strings.TrimSpace(line)
 		switch parts := fillLine(line, values); {
@@ -191,7 +193,9 @@ func describeApproval(doc *cases.Document, step cases.Step, trust assertion.Trus
 // Register returns the records of a register as a table.
 func Register(r *cases.RecordList) spreadsheet.Table {
 	t := spreadsheet.Table{
-		Name:    r.What.ZH,
+		Name: r.What.ZH,
+		// The columns are the time of entry, the register's fields, a note, the responsible unit, the author, and "yes"
+		// (是) if the record was late.
 		Columns: slices.Concat([]string{"登记时间"}, r.Fields, []string{"说明", "责任单位", "登记人", "迟"}),
 	}
 	for _, record := range r.Records {
