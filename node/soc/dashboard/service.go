@@ -21,7 +21,7 @@ const (
 
 // Source calls take for alerts that it has not delivered before and that are not older than since, and stops after
 // about limit alerts. complete reports that no more remain.
-type Source func(ctx context.Context, since time.Time, limit int, take func(*api.Alert)) (complete bool, err error)
+type Source func(ctx context.Context, since time.Time, limit int, onAlert func(*api.Alert)) (complete bool, err error)
 
 // Service holds the counts.
 type Service struct {
@@ -44,11 +44,11 @@ const (
 	numAspects
 )
 
-type value struct{ origin, text string }
+type originValue struct{ origin, text string }
 
 type minuteCounts struct {
 	sites      map[string]api.Levels
-	values     [numAspects]map[value]uint64
+	values     [numAspects]map[originValue]uint64
 	overflowed bool // a value exceeded the limits
 }
 
@@ -114,19 +114,19 @@ func (s *Service) count(a *api.Alert, w window) {
 		s.hours[a.Origin] = map[int64]api.Levels{}
 	}
 	// one counts this single alert at its level, which is clamped to the valid range.
-	var one api.Levels
-	one[min(max(a.Level, 1), len(one))-1] = 1
+	var singleAlert api.Levels
+	singleAlert[min(max(a.Level, 1), len(singleAlert))-1] = 1
 	hours := s.hours[a.Origin]
-	hours[at.Unix()/3600] = addLevels(hours[at.Unix()/3600], one)
+	hours[at.Unix()/3600] = addLevels(hours[at.Unix()/3600], singleAlert)
 	if at.Before(w.hour) {
 		return
 	}
 	m := s.minutes[at.Unix()/60]
 	if m == nil {
-		m = &minuteCounts{sites: map[string]api.Levels{}, values: [numAspects]map[value]uint64{{}, {}, {}, {}, {}, {}}}
+		m = &minuteCounts{sites: map[string]api.Levels{}, values: [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}}}
 		s.minutes[at.Unix()/60] = m
 	}
-	m.sites[a.Origin] = addLevels(m.sites[a.Origin], one)
+	m.sites[a.Origin] = addLevels(m.sites[a.Origin], singleAlert)
 	for aspect, text := range [numAspects]string{
 		byKind:     a.Category,
 		bySource:   a.SrcIP,
@@ -135,7 +135,7 @@ func (s *Service) count(a *api.Alert, w window) {
 		byAttacker: a.Attacker,
 		byVictim:   a.Victim,
 	} {
-		v := value{a.Origin, text}
+		v := originValue{a.Origin, text}
 		counts := m.values[aspect]
 		switch {
 		case text == "":
