@@ -19,7 +19,7 @@ const (
 	maxClockAhead = 10 * time.Minute
 )
 
-// Source calls take for alerts that it has not delivered before and that are not older than since, and stops after
+// Source calls onAlert for alerts that it has not delivered before and that are not older than since, and stops after
 // about limit alerts. complete reports that no more remain.
 type Source func(ctx context.Context, since time.Time, limit int, onAlert func(*api.Alert)) (complete bool, err error)
 
@@ -69,6 +69,7 @@ func (s *Service) Situation(
 	if err != nil {
 		return api.Situation{}, err
 	}
+	// Rough means that a limit was exceeded, so the counts are lower bounds.
 	out := api.Situation{Since: w.hour, Counting: !complete, Rough: s.overflowed}
 	s.sumHours(&out, w, include)
 	s.sumMinutes(&out, include)
@@ -113,7 +114,7 @@ func (s *Service) count(a *api.Alert, w window) {
 		}
 		s.hours[a.Origin] = map[int64]api.Levels{}
 	}
-	// one counts this single alert at its level, which is clamped to the valid range.
+	// singleAlert counts this alert at its level, which is clamped to the valid range.
 	var singleAlert api.Levels
 	singleAlert[min(max(a.Level, 1), len(singleAlert))-1] = 1
 	hours := s.hours[a.Origin]
