@@ -24,10 +24,10 @@ func (n *simNode) staffed(name string) *user.Account {
 	ctx, o := n.s.t.Context(), n.node.dispatch().Service
 	account, _, err := n.node.Users.Add(ctx, user.Profile{Name: name}, []user.Role{user.RoleDuty}, time.Time{})
 	sure(o.Directory.Persons.Save(ctx, directory.Person{
-		Name:    name,
-		Account: sure(account, err).Name,
-		Phone:   "10000000001",
-		Filed:   directory.FiledResponder,
+		Name:      name,
+		Account:   sure(account, err).Name,
+		Phone:     "10000000001",
+		FiledRole: directory.FiledResponder,
 	}))
 	shift := duty.Shift{
 		Start: "08:00",

@@ -122,16 +122,16 @@ func TestEntriesMustFitEachOther(t *testing.T) {
 func TestWhoHoldsWhichRole(t *testing.T) {
 	b, now := directorytest.County(t, docstoretest.New(t)), time.Now()
 	luo := *sure(b.View()).Person("luo")
-	luo.Back = now.Add(time.Hour)
+	luo.AwayUntil = now.Add(time.Hour)
 	sure(b.Persons.Save(t.Context(), luo))
 	v := sure(b.View())
 	same(t, v.Member("zheng", nil, now), "{zheng office [county cyberspace office county government]}")
-	same(t, v.Member("zheng", []string{"teachers"}, luo.Back), "{zheng office [county cyberspace office]}")
+	same(t, v.Member("zheng", []string{"teachers"}, luo.AwayUntil), "{zheng office [county cyberspace office]}")
 	same(t, v.Member("wang", []string{"teachers"}, now), "{ school [member unit]}")
 	same(t, v.Member("", nil, now), "{  []}")
 	lacks := map[string]string{}
 	for _, h := range v.Holdings(sure(plan.Load("default")), "here") {
-		lacks[h.ZH] = h.Lack
+		lacks[h.ZH] = h.Shortfall
 	}
 	same(t, fmt.Sprintf("%q", []string{lacks["县公安局"], lacks["县委"], lacks["县政府"], lacks["县委网信办"], lacks["市应急指挥部"]}),
 		`["nobody" "deputy" "" "" ""]`)

@@ -29,12 +29,12 @@ type Person struct {
 	Account  string   `json:"account,omitempty" doc:"the name with which the person logs in"`
 	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
 	Roles    []string `json:"roles,omitempty" doc:"of the plan, held in person"`
-	// Filed is the role in which the person is reported to the sites above. A person without one is not reported.
-	Filed string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
+	// FiledRole is the role in which the person is reported to the sites above. A person without one is not reported.
+	FiledRole string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
 	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
 	Deputy string `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
-	// Back is the time at which an absent person returns.
-	Back time.Time `json:"back,omitzero" doc:"away until then"`
+	// AwayUntil is the time at which an absent person returns.
+	AwayUntil time.Time `json:"back,omitzero" doc:"away until then"`
 }
 
 // Values of Person.Filed: the role in which a person is registered with the sites above.
@@ -124,7 +124,7 @@ func (p *Person) columns() []column {
 		{"language", "语言", &p.Language, oneOf("zh", "中文", "en", "英文")},
 		{"account", "账号", &p.Account, accountName},
 		{"roles", "预案角色", &p.Roles, roleName},
-		{"filed", "备案为", &p.Filed, oneOf(FiledLeader, "负责人", FiledResponder, "联络员")},
+		{"filed", "备案为", &p.FiledRole, oneOf(FiledLeader, "负责人", FiledResponder, "联络员")},
 		{"deputy", "代理人", &p.Deputy, personName},
 		{"logins", "业务账号", &p.Logins, login},
 	}

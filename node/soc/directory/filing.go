@@ -133,7 +133,7 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 		case *Person:
 			e.Account = ""
 			e.Logins = nil
-			if e.Filed != "" {
+			if e.FiledRole != "" {
 				list = append(list, filing{Person: e})
 				// An earlier version may have been filed, so the sites above must remove it.
 			} else if e.Version > 1 {

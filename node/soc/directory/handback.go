@@ -48,7 +48,7 @@ func (s *Service) RecoverFilings(
 	for id, p := range persons {
 		if old := known[id]; p == nil && old != nil { // a removal may only mean that the person is no longer filed
 			persons[id] = new(*old)
-			persons[id].Filed = ""
+			persons[id].FiledRole = ""
 		}
 	}
 	err = errors.Join(

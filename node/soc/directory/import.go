@@ -25,9 +25,9 @@ type Upload struct {
 	Columns    table.Mapping
 	Overwrite  bool // rows may turn an entry into a different thing
 	ClearEmpty bool // an empty cell clears the stored value
-	// Typed marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty, is read literally, and
+	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty, is read literally, and
 	// does not evict an import from the undo history.
-	Typed bool
+	Manual bool
 }
 
 // Imported is the result of an import.
@@ -120,7 +120,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
 			l.maxEntries, l.kind, len(im.present), out.Added)
 	}
-	if u.Typed && len(changes) <= 1 {
+	if u.Manual && len(changes) <= 1 {
 		if dryRun {
 			return out, nil
 		}
@@ -158,7 +158,7 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		switch old := im.present[row.id]; {
 		case old == nil:
 			out.Added++
-			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.refs.Units) > 0 && !im.Typed {
+			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.refs.Units) > 0 && !im.Manual {
 				im.notes[noteNoUnit]++
 			}
 		case reflect.DeepEqual(old, row.entry):
@@ -174,7 +174,7 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 	}
 	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(im.notes), im.summary
 	out.Ignored = im.summary.Ignored()
-	if im.Typed {
+	if im.Manual {
 		out.Table = nil
 	}
 	return changes
@@ -224,8 +224,8 @@ type row[P Entry] struct {
 }
 
 func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (im *importer[E, P], err error) {
-	u.Overwrite = u.Overwrite || u.Typed
-	u.ClearEmpty = u.ClearEmpty || u.Typed
+	u.Overwrite = u.Overwrite || u.Manual
+	u.ClearEmpty = u.ClearEmpty || u.Manual
 	im = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
 	im.refs, err = l.service.loadReferences()
 	if err != nil {
@@ -244,7 +244,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
 		cell, has := row.cells[c.name]
-		switch empty := cell == "" || !im.Typed && c.isPlaceholder(cell); {
+		switch empty := cell == "" || !im.Manual && c.isPlaceholder(cell); {
 		case c.name == "unit" && row.sheetUnit != "":
 			*unitRef(e) = row.sheetUnit
 		// The table has no such column, so the stored value stays.
@@ -290,7 +290,7 @@ func (im *importer[E, P]) buildEntries() {
 		}
 		row.fault = f
 		if f != nil {
-			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Typed {
+			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Manual {
 				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
 					f.Column
 			}

@@ -266,7 +266,7 @@ func TestValuesThatLookLikeHeadingsAreValues(t *testing.T) {
 	same(t, outcome(b.Persons.Import(ctx, csv("单位,联络员,备案为", "教育局,赵六,联络员"), false)), "1 0 0")
 	for _, name := range []string{"name", "合计", "同上", "示例单位", "无"} {
 		typed := csv("name", name)
-		typed.Typed = true
+		typed.Manual = true
 		same(t, outcome(b.Units.Import(ctx, typed, false)), "1 0 0")
 	}
 }

@@ -152,17 +152,17 @@ func (v *View) Staff(unit string) []*Person { return v.staff[unit] }
 
 // FiledAs lists the persons of a unit who are filed in the given role, FiledLeader or FiledResponder.
 func (v *View) FiledAs(unit, as string) []*Person {
-	return filterSlice(v.staff[unit], func(p *Person) bool { return p.Filed == as })
+	return filterSlice(v.staff[unit], func(p *Person) bool { return p.FiledRole == as })
 }
 
 // Acting returns the person with the given ID, or the deputy if the person is away at that time. It returns nil if both
 // are away.
 func (v *View) Acting(id string, at time.Time) *Person {
 	p := v.persons[id]
-	if p != nil && p.Back.After(at) {
+	if p != nil && p.AwayUntil.After(at) {
 		p = v.persons[p.Deputy]
 	}
-	if p == nil || p.Back.After(at) {
+	if p == nil || p.AwayUntil.After(at) {
 		return nil
 	}
 	return p
@@ -179,7 +179,7 @@ func (v *View) Member(account string, groups []string, at time.Time) (m Member) 
 	if p := v.accounts[account]; p != nil {
 		m = Member{Person: p.ID, Unit: p.Unit, Roles: slices.Clone(p.Roles)}
 		for _, other := range v.Persons {
-			if other.Deputy == p.ID && other.Back.After(at) {
+			if other.Deputy == p.ID && other.AwayUntil.After(at) {
 				m.Roles = append(m.Roles, other.Roles...)
 			}
 		}
@@ -199,31 +199,31 @@ func (v *View) Member(account string, groups []string, at time.Time) (m Member) 
 
 // Holding lists the holders of one role of the plan.
 type Holding struct {
-	Role    string   `json:"role"`
-	ZH      string   `json:"zh"`
-	Tier    string   `json:"tier"`
-	Ours    bool     `json:"ours,omitempty" doc:"this site has to fill it"`
-	Persons []string `json:"persons" doc:"in person, or by their unit"`
-	// Lack is set only for a role that this site must fill. It is "nobody" if the role is vacant, and "deputy" if its
+	Role     string   `json:"role"`
+	ZH       string   `json:"zh"`
+	Tier     string   `json:"tier"`
+	MustFill bool     `json:"ours,omitempty" doc:"this site has to fill it"`
+	Persons  []string `json:"persons" doc:"in person, or by their unit"`
+	// Shortfall is set only for a role that this site must fill. It is "nobody" if the role is vacant, and "deputy" if its
 	// only holder has no deputy.
-	Lack string `json:"lack,omitempty" enum:"nobody,deputy" doc:"of a role of ours: nobody holds it, or one person without a deputy"`
+	Shortfall string `json:"lack,omitempty" enum:"nobody,deputy" doc:"of a role of ours: nobody holds it, or one person without a deputy"`
 }
 
 // Holdings lists all roles of a plan. The site must fill the roles of the given tiers.
 func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	list := []Holding{}
 	for _, r := range p.Roles {
-		h := Holding{Role: r.EN, ZH: r.ZH, Tier: r.Tier, Ours: slices.Contains(tiers, r.Tier), Persons: []string{}}
+		h := Holding{Role: r.EN, ZH: r.ZH, Tier: r.Tier, MustFill: slices.Contains(tiers, r.Tier), Persons: []string{}}
 		for _, p := range v.Persons {
 			if u := v.units[p.Unit]; slices.Contains(p.Roles, r.EN) || u != nil && slices.Contains(u.Roles, r.EN) {
 				h.Persons = append(h.Persons, p.ID)
 			}
 		}
 		switch {
-		case h.Ours && !v.held[r.EN]:
-			h.Lack = "nobody"
-		case h.Ours && len(h.Persons) == 1 && v.persons[v.persons[h.Persons[0]].Deputy] == nil:
-			h.Lack = "deputy"
+		case h.MustFill && !v.held[r.EN]:
+			h.Shortfall = "nobody"
+		case h.MustFill && len(h.Persons) == 1 && v.persons[v.persons[h.Persons[0]].Deputy] == nil:
+			h.Shortfall = "deputy"
 		}
 		list = append(list, h)
 	}

@@ -42,7 +42,7 @@ func (im *importer[E, P]) match() {
 	}
 	for _, row := range im.rows {
 		e := row.entry
-		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Typed {
+		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Manual {
 			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
 		}
 		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())

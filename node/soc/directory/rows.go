@@ -18,7 +18,7 @@ const typedBytesMax = 32 << 10
 // readRows returns the rows of a file and a summary of how it was read. The summary is also returned with
 // table.ErrNoHeader.
 func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
-	if u.Typed {
+	if u.Manual {
 		return readTyped[P](u.Content, fields)
 	}
 	t, err := readTable(u, fields)
@@ -172,7 +172,7 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 
 // addRows expands shorthand such as ditto marks, and skips example rows.
 func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
-	if im.Typed {
+	if im.Manual {
 		im.rows = rows
 		return
 	}

@@ -69,7 +69,7 @@ func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 		}
 		for _, a := range views[site].Assets {
 			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.IsOverdue(now), Asset: a}
-			if !f.matches(a) || !found.containsAll(words) || !found.count(out.Counts, cmp.Or(f.Only, "all")) {
+			if !f.matches(a) || !found.containsAll(words) || !found.countAndMatch(out.Counts, cmp.Or(f.Only, "all")) {
 				continue
 			}
 			if paging.Contains(out.Total, f.Offset, f.Limit) {
@@ -109,8 +109,8 @@ func (f Found) containsAll(words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// count increments the counter of each category that the asset belongs to, and reports whether chosen is one of them.
-func (f Found) count(counts map[string]int, chosen string) (in bool) {
+// countAndMatch increments the counter of each category that the asset belongs to, and reports whether chosen is one of them.
+func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
 	for _, s := range [...]struct {
 		name string
 		has  bool

@@ -51,7 +51,7 @@ func TestUndoLeavesWhatHasChangedSince(t *testing.T) {
 	id := sure(b.Assets.Import(ctx, csv("id,ip", "a,10.0.1.1", "b,10.0.1.2", "c,10.0.1.3"), false)).Undo
 	typed := func(lines ...string) {
 		u := csv(lines...)
-		u.Typed = true
+		u.Manual = true
 		same(t, sure(b.Assets.Import(ctx, u, false)).Undo, "")
 	}
 	typed("id,owner", "a,郑二")

@@ -54,8 +54,8 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	for i, h := range c.Roles {
 		// This role is optional, so a vacancy is not reported.
 		if h.Role == plan.NoticeApprover {
-			c.Roles[i].Ours = false
-			c.Roles[i].Lack = ""
+			c.Roles[i].MustFill = false
+			c.Roles[i].Shortfall = ""
 		}
 	}
 	for _, u := range v.Units {

@@ -48,7 +48,7 @@ func TestWhoIsOnDuty(t *testing.T) {
 		sure(0, b.Swap(ctx, Swap{timeAt("2000-01-02", "01:00"), Officer, "周建民"}))
 		for _, id := range []string{"luo", "lin"} { // one has a deputy, one has none
 			p := *sure(people.View()).Person(id)
-			p.Back = timeAt("2000-01-05", "00:00")
+			p.AwayUntil = timeAt("2000-01-05", "00:00")
 			sure(people.Persons.Save(ctx, p))
 		}
 		expect("31.20-08 luo|01.08-20 chen|01.20-08 zhou|02.08-20 |02.20-08 zheng|")

@@ -160,8 +160,8 @@ func TestIndicatorsOfFourGroupsAreComputedAndRecorded(t *testing.T) {
 		for _, name := range []string{"卫健局", "教育局"} {
 			must(people.Units.Save(ctx, directory.Unit{Name: name}))
 		}
-		must(people.Persons.Save(ctx, directory.Person{Name: "林涛", Unit: "卫健局", Filed: directory.FiledLeader}))
-		must(people.Persons.Save(ctx, directory.Person{Name: "李敏", Unit: "卫健局", Filed: directory.FiledResponder}))
+		must(people.Persons.Save(ctx, directory.Person{Name: "林涛", Unit: "卫健局", FiledRole: directory.FiledLeader}))
+		must(people.Persons.Save(ctx, directory.Person{Name: "李敏", Unit: "卫健局", FiledRole: directory.FiledResponder}))
 		must(people.Assets.Save(ctx, directory.Asset{Name: "门户", IP: "10.0.0.8"}))
 		kept := &registers{
 			lists: []cases.RecordList{

@@ -66,7 +66,7 @@ func directoryRolesCommand() command.Command {
 					return err
 				}
 				if vacant := slices.DeleteFunc(all.Roles, func(h directory.Holding) bool {
-					return h.Lack != "nobody"
+					return h.Shortfall != "nobody"
 				}); len(vacant) > 0 {
 					return fmt.Errorf(
 						"nobody holds %d of the plan's roles; give one with: fengsui directory set persons name=… roles=%s", len(vacant), vacant[0].ZH)

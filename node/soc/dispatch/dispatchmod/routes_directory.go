@@ -170,7 +170,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 				Columns:    t.Columns,
 				Overwrite:  t.Overwrite,
 				ClearEmpty: t.ClearEmpty,
-				Typed:      t.Typed,
+				Manual:     t.Typed,
 			}, t.Trial)
 		})
 	HandleWithService(r, disp, tag, api.Operation{

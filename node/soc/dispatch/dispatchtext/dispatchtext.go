@@ -88,7 +88,7 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 	name := nameResolver(c)
 	for _, person := range c.Persons {
 		t.Row(person.ID, person.Version, person.Name, name("unit", person.Unit), person.Phone, person.Mail,
-			person.Account, p.filingRole(person.Filed),
+			person.Account, p.filingRole(person.FiledRole),
 			name("person", person.Deputy), name("role", person.Roles...))
 	}
 	return p.render(t)
@@ -105,8 +105,8 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	t := terminal.NewTable("role", "stored as", "lacks", "held by")
 	name := nameResolver(c)
 	for _, r := range c.Roles {
-		if r.Ours || len(r.Persons) > 0 {
-			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack],
+		if r.MustFill || len(r.Persons) > 0 {
+			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
 				terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
