@@ -31,6 +31,7 @@ type faultCodes struct{}
 // Values implements enum.List.
 func (faultCodes) Values() []string {
 	return []string{
+		// "twice" means a duplicate, and "circle" a circular reference.
 		"missing", "long", "malformed", "unknown", "twice", "circle", "conflict", "unreadable",
 	}
 }

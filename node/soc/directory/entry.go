@@ -10,8 +10,9 @@ import (
 // Unit is an organisation, or an office within one.
 type Unit struct {
 	docstore.Head
-	Name     string   `json:"name"`
-	Parent   string   `json:"parent,omitempty" doc:"the unit of which it is an office"`
+	Name   string `json:"name"`
+	Parent string `json:"parent,omitempty" doc:"the unit of which it is an office"`
+	// Roles lists the unit's roles in the site's emergency plan, by their English names. All of its people act in them.
 	Roles    []string `json:"roles,omitempty" doc:"what it is in the plan, by the English names; all its people act in these"`
 	Networks []string `json:"networks,omitempty" doc:"addresses that are its own"`
 	Group    string   `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
@@ -28,7 +29,8 @@ type Person struct {
 	Language string   `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
 	Account  string   `json:"account,omitempty" doc:"the name with which the person logs in"`
 	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
-	Roles    []string `json:"roles,omitempty" doc:"of the plan, held in person"`
+	// Roles lists the roles in the emergency plan that the person holds directly, not through the unit.
+	Roles []string `json:"roles,omitempty" doc:"of the plan, held in person"`
 	// FiledRole is the role in which the person is reported to the sites above. A person without one is not reported.
 	FiledRole string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
 	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
@@ -37,7 +39,7 @@ type Person struct {
 	AwayUntil time.Time `json:"back,omitzero" doc:"away until then"`
 }
 
-// Values of Person.Filed: the role in which a person is registered with the sites above.
+// Values of Person.FiledRole: the role in which a person is registered with the sites above.
 const (
 	FiledLeader    = "leader"
 	FiledResponder = "responder"
@@ -46,11 +48,12 @@ const (
 // Asset is a machine or a system. Name and address suffice; T/DSAG 003-2025 §6.7.5 asks for the first six attributes.
 type Asset struct {
 	docstore.Head
-	Name       string   `json:"name"`
-	Type       string   `json:"type" required:"false"`
-	IP         string   `json:"ip"`
-	System     string   `json:"system" required:"false" doc:"the business system"`
-	Place      string   `json:"place" required:"false"`
+	Name   string `json:"name"`
+	Type   string `json:"type" required:"false"`
+	IP     string `json:"ip"`
+	System string `json:"system" required:"false" doc:"the business system"`
+	Place  string `json:"place" required:"false"`
+	// Owner is the person responsible for the asset.
 	Owner      string   `json:"owner" required:"false" doc:"who answers for it"`
 	Unit       string   `json:"unit,omitempty"`
 	Importance string   `json:"importance,omitempty" enum:",general,important,especially_important"`

@@ -59,6 +59,8 @@ type bookmark struct {
 	Position uint64    `json:"position,omitempty"`
 }
 
+// bookmark returns a copy of the named bookmark, or a new one: "filed" for this site's changes, "read" for the filings
+// from below.
 func (s *Service) bookmark(id string) (bookmark, error) {
 	all, err := s.bookmarks.All()
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
@@ -111,8 +113,8 @@ func (s *Service) File(
 	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&mark))
 }
 
-// buildFilings converts changes to filings. It omits data that is private to the site: accounts, and persons whose
-// Filed is empty.
+// buildFilings converts changes to filings. It omits data that is private to the site: accounts, and persons who have
+// no filed role.
 func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
 	for _, id := range d.Removed {
 		list = append(list, filing{Removed: kind + "/" + id})
@@ -278,6 +280,7 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 // reserveSlot counts one entry against the quota of the origin's county, and reports whether it fits. The quota also
 // covers any sites that the county invents below itself.
 func (c *copyBatch) reserveSlot(origin identity.Site) bool {
+	// A county's code has six digits, which also begin the codes of the sites below it.
 	county := func(s identity.Site) identity.Site { return s[:min(len(s), len("440106"))] }
 	if c.counts == nil {
 		c.counts = map[identity.Site]int{}

@@ -204,8 +204,8 @@ type Holding struct {
 	Tier     string   `json:"tier"`
 	MustFill bool     `json:"ours,omitempty" doc:"this site has to fill it"`
 	Persons  []string `json:"persons" doc:"in person, or by their unit"`
-	// Shortfall is set only for a role that this site must fill. It is "nobody" if the role is vacant, and "deputy" if its
-	// only holder has no deputy.
+	// Shortfall is set only for a role that this site must fill. It is "nobody" if the role is vacant, and "deputy" if
+	// its only holder has no deputy.
 	Shortfall string `json:"lack,omitempty" enum:"nobody,deputy" doc:"of a role of ours: nobody holds it, or one person without a deputy"`
 }
 

@@ -77,6 +77,8 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 		}
 	}
 	for _, other := range stored {
+		// Take a person whom no other row has matched. A row with a unit matches only a stored person without one, and
+		// only if their phone numbers do not differ.
 		if !claimed[other.ID] && (p.Unit == "" || other.Unit == "" && !isReplaced(other.Phone, p.Phone)) {
 			claimed[other.ID] = true
 			return other.ID, nil
@@ -159,6 +161,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 		isReplaced(old.Type, e.Type); {
 	case nameChanged && ipChanged:
 		return "name"
+	// The row comes from an export of this directory, so its ID is reliable.
 	case byID && generatedIDPattern.MatchString(e.ID):
 		return ""
 	case unitChanged && (!byID || nameChanged || ipChanged):

@@ -99,6 +99,7 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 		field, extra := spare[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
 		switch {
+		// The table lacks the field, or the spare cell has no value.
 		case !has || extra == "" || slices.Contains(placeholders, extra):
 		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) &&
 			normalizePhone(extra) != "":

@@ -109,7 +109,8 @@ func (f Found) containsAll(words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// countAndMatch increments the counter of each category that the asset belongs to, and reports whether chosen is one of them.
+// countAndMatch increments the counter of each category that the asset belongs to, and reports whether chosen is one of
+// them.
 func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
 	for _, s := range [...]struct {
 		name string

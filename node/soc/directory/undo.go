@@ -168,6 +168,7 @@ type Undone struct {
 type Refusal struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
+	// Code is "named" if another entry refers to this one, and "unfit" if its earlier content is no longer valid.
 	Code string `json:"code" enum:"changed,removed,named,unfit" doc:"changed or removed since the import; named by another entry; its earlier form no longer fits among the others"`
 	Text string `json:"text"`
 }
@@ -300,6 +301,7 @@ func (u *undoState[E, P]) keepConflicting(refs *references) {
 
 // keepReferenced keeps the added entries to which a remaining entry refers.
 func (u *undoState[E, P]) keepReferenced(v *View) {
+	// keep cancels the removal of an entry that the entry named by refers to, and follows its parent or deputy in turn.
 	keep := func(id, by string) {
 		for u.remove[id] {
 			e := u.present[id]
