@@ -181,7 +181,7 @@ func TestTestCallsNeedARightAndAreLimited(t *testing.T) {
 		viewer, duty, system := operator.hire("wu", "viewer"), operator.hire("chen", user.RoleDuty),
 			operator.hire("liu", user.RoleSystem)
 		const route = "POST /notify/tests"
-		toUnit := dispatch.Test{To: []notify.Address{{Unit: "one"}}}
+		toUnit := dispatch.TestRequest{To: []notify.Address{{Unit: "one"}}}
 
 		viewer.call(api.CodeNotAllowed, route, toUnit, nil)
 		duty.withToken(user.RightViewSite).call(api.CodeNotAllowed, route, toUnit, nil)
@@ -191,8 +191,8 @@ func TestTestCallsNeedARightAndAreLimited(t *testing.T) {
 		program.call("", route, toUnit, nil)
 
 		duty.call(api.CodeRefused, route, toUnit, nil)
-		duty.call(api.CodeRefused, route, dispatch.Test{To: []notify.Address{{Person: "he"}}}, nil)
-		duty.call("", route, dispatch.Test{To: []notify.Address{{Unit: "two"}}}, nil)
+		duty.call(api.CodeRefused, route, dispatch.TestRequest{To: []notify.Address{{Person: "he"}}}, nil)
+		duty.call("", route, dispatch.TestRequest{To: []notify.Address{{Unit: "two"}}}, nil)
 		s.pass(11 * time.Minute)
 		program.call("", route, toUnit, nil)
 	})

@@ -38,8 +38,8 @@ func TestTestsThatStartTogetherKeepToTheLimit(t *testing.T) {
 	var callers sync.WaitGroup
 	for i := range 2 * testsMax {
 		callers.Go(func() {
-			if _, err := o.Test(t.Context(),
-				"admin", Test{To: []notify.Address{{Person: fmt.Sprint("p", i)}}}); err == nil {
+			if _, err := o.SendTest(t.Context(),
+				"admin", TestRequest{To: []notify.Address{{Person: fmt.Sprint("p", i)}}}); err == nil {
 				sent.Add(1)
 			} else if !errors.Is(err, docstore.ErrFull) {
 				t.Error(err)

@@ -161,8 +161,8 @@ func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 	return err
 }
 
-// Test is a request to test whether people can be reached, or whether a channel works.
-type Test struct {
+// TestRequest is a request to test whether people can be reached, or whether a channel works.
+type TestRequest struct {
 	To      []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
 	Channel string           `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
 }
@@ -172,8 +172,8 @@ const (
 	testsMax      = 20 // in ten minutes
 )
 
-// Test sends a message that is marked as a test, and returns its notices.
-func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice, error) {
+// SendTest sends a message that is marked as a test, and returns its notices.
+func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*notify.Notice, error) {
 	svc.testMu.Lock()
 	defer svc.testMu.Unlock()
 	channels, errChannels := svc.Notifier.Channels()

@@ -103,7 +103,7 @@ func SetNotifyRules(ctx context.Context, c *api.Client, r notify.Rules) error {
 }
 
 // SendTestNotice sends a test notification, and returns its notices.
-func SendTestNotice(ctx context.Context, c *api.Client, t dispatch.Test) ([]*notify.Notice, error) {
+func SendTestNotice(ctx context.Context, c *api.Client, t dispatch.TestRequest) ([]*notify.Notice, error) {
 	return api.Post[[]*notify.Notice](ctx, c, RouteNotifyTests, t)
 }
 

@@ -412,7 +412,7 @@ func notifyTestCommand() command.Command {
 
     fengsui notify test --person 陈志远 --channel mail`, func(f *command.Flags) command.Action {
 			var to notify.Address
-			var test dispatch.Test
+			var test dispatch.TestRequest
 			f.Rows("notices")
 			f.StringVar(&to.Person, "person", "", "somebody of the directory")
 			f.StringVar(&to.Unit, "unit", "", "a unit")

@@ -185,8 +185,8 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		OrNeed:  user.RightSystem,
 		Summary: "Try whether people can be reached, or a channel",
 	},
-		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
-			return svc.Test(ctx, callerName(ctx), in.Body)
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.TestRequest]) ([]*notify.Notice, error) {
+			return svc.SendTest(ctx, callerName(ctx), in.Body)
 		})
 	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "GET",
