@@ -131,6 +131,7 @@ func (c alertClass) messages(
 	lastSummary := time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
+		// Skip the notices of other classes, and all but the first notice of each message.
 		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
 		case id == "":
 			lastSummary = cmp.Or(lastSummary, n.At)
@@ -156,6 +157,8 @@ func (c alertClass) messages(
 		due := slices.MinFunc([]time.Time{g.First, received},
 			time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
 		switch {
+		// Skip groups that were already notified. The class for the sites below also skips this site's groups and those
+		// not yet due.
 		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
 		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
 		case len(messages) < min(remaining, attemptsLeft):
@@ -198,6 +201,7 @@ func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 		if g.Victim != "" {
 			words = append(words, victim+" "+g.Victim)
 		}
+		// Neither the attacker nor the victim is known, so show the source and the target.
 		if !g.Known() {
 			words = append(words, strings.Trim(g.Source+" → "+g.Target, " →"))
 		}

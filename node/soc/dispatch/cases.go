@@ -122,6 +122,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		// For all other notices, the case itself follows up with its deadlines and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
+	// A key period (a time of heightened protection) is notified as a warning.
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)
 	}
@@ -161,6 +162,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		return m
 	}
 	planned := svc.notifyPlan()
+	// The plan may make notices about deadlines urgent, so that they are sent during quiet hours too.
 	m.Urgent = m.Urgent || n.IsDeadline && planned.ClocksBreakQuiet
 	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m

@@ -87,8 +87,9 @@ func tierOf(site identity.Site, p *plan.Plan) string {
 	return "here"
 }
 
-// Overview is the duty room's overview of watches, roster and notes.
+// Overview is the duty room's overview of watches (duty shifts), roster and notes.
 type Overview struct {
+	// Now is the current watch, or nil if no roster is in force.
 	Now     *duty.Watch  `json:"now,omitempty" doc:"none: no roster holds"`
 	Next    *duty.Watch  `json:"next,omitempty"`
 	Monday  time.Time    `json:"monday"`
