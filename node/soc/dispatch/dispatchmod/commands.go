@@ -139,7 +139,7 @@ A row that would turn an entry into a different thing is refused, and a field le
 
     fengsui directory import assets 资产.xlsx --column 保管员=owner --dry-run`, func(f *command.Flags) command.Action {
 			var t TableImport
-			f.BoolVar(&t.Trial, "dry-run", false, "only say what would become of it")
+			f.BoolVar(&t.DryRun, "dry-run", false, "only say what would become of it")
 			f.BoolVar(&t.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
 			f.BoolVar(&t.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
 			f.Var(&t.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
@@ -338,18 +338,18 @@ The secret is read from a file, or with - from standard input. --local allows a 
 				ch.ID = f.Args[0]
 				ch.Kind = f.Args[1]
 				ch.Address = f.Args[2]
-				present, err := Channels(ctx, c)
+				existing, err := Channels(ctx, c)
 				if err != nil {
 					return err
 				}
-				if i := slices.IndexFunc(present, func(s notify.ChannelStatus) bool {
+				if i := slices.IndexFunc(existing, func(s notify.ChannelStatus) bool {
 					return s.Channel.ID == ch.ID
 				}); i >= 0 {
 					if err := f.Confirm(
 						"The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
 						return err
 					}
-					ch.Version = present[i].Channel.Version
+					ch.Version = existing[i].Channel.Version
 				}
 				return SaveChannel(ctx, c, ch)
 			}

@@ -31,8 +31,8 @@ const (
 type RosterImport struct {
 	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
-	// Trial requests a dry run.
-	Trial bool `json:"trial,omitempty" doc:"only say what would become of it"`
+	// DryRun requests a dry run.
+	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
 // rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
@@ -60,9 +60,9 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 		case err != nil:
 			return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 		case r != nil:
-			return svc.Duty.ImportRoster(ctx, *r, in.Body.Trial)
+			return svc.Duty.ImportRoster(ctx, *r, in.Body.DryRun)
 		}
-		return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.Trial)
+		return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
 	})
 
 	type (
@@ -122,7 +122,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 
     fengsui duty roster 值班表.xlsx --dry-run`, func(f *command.Flags) command.Action {
 			var request RosterImport
-			f.BoolVar(&request.Trial, "dry-run", false, "only say what would become of it")
+			f.BoolVar(&request.DryRun, "dry-run", false, "only say what would become of it")
 			f.Var(&request.Columns, "column", "HEADING=FIELD; without a field the column is left out")
 			return func(ctx context.Context, c *api.Client) (err error) {
 				request.Content, err = command.ReadInput(f.Env, f.Args[0], duty.TableBytesMax)
@@ -134,7 +134,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
 				// standard input has been consumed, so it cannot hold a confirmation
-				if f.WillPrompt() && !request.Trial && f.Args[0] != "-" {
+				if f.WillPrompt() && !request.DryRun && f.Args[0] != "-" {
 					overview, err := Duty(ctx, c, time.Now())
 					if err == nil && overview.Roster != nil {
 						err = f.Confirm("%s will replace the present duty roster for the days that it covers.",
@@ -144,12 +144,12 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 						return err
 					}
 				}
-				if r != nil && !request.Trial { // nodes of earlier releases support this route too
+				if r != nil && !request.DryRun { // nodes of earlier releases support this route too
 					return SetRoster(ctx, c, *r)
 				}
-				done, err := ImportRoster(ctx, c, request)
-				if err = command.Present(f, done, err,
-					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(done.Faults) > 0 {
+				result, err := ImportRoster(ctx, c, request)
+				if err = command.Present(f, result, err,
+					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(result.Faults) > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

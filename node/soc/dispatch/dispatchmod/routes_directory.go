@@ -33,8 +33,8 @@ type TableImport struct {
 	Overwrite  bool          `json:"overwrite,omitempty" doc:"rows may turn an entry into a different thing"`
 	ClearEmpty bool          `json:"clear_empty,omitempty" doc:"an empty cell clears the stored value"`
 	Typed      bool          `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
-	// Trial requests a dry run.
-	Trial bool `json:"trial,omitempty" doc:"only say what would become of it"`
+	// DryRun requests a dry run.
+	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
 // ImportUndo identifies the import to undo.
@@ -171,7 +171,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 				Overwrite:  t.Overwrite,
 				ClearEmpty: t.ClearEmpty,
 				Manual:     t.Typed,
-			}, t.Trial)
+			}, t.DryRun)
 		})
 	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
