@@ -65,6 +65,7 @@ func directoryRolesCommand() command.Command {
 				if err := command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Roles); err != nil {
 					return err
 				}
+				// Lack is "nobody" for a role that this site must fill and that has no holder.
 				if vacant := slices.DeleteFunc(all.Roles, func(h directory.Holding) bool {
 					return h.Shortfall != "nobody"
 				}); len(vacant) > 0 {
@@ -81,6 +82,7 @@ func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t Table
 	summarize := func(result directory.Imported) string {
 		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, t.Typed)
 	}
+	// Bad counts the invalid rows.
 	if err = command.Present(f, result, err, summarize); err == nil && result.Bad > 0 {
 		return command.Exit(command.ExitFailed)
 	}
@@ -110,6 +112,7 @@ assets: name type ip system place owner unit importance cii data tags.
 				if err := spreadsheet.Write(&file, "csv", table); err != nil {
 					return err
 				}
+				// Typed marks a single entry typed by hand, which overwrites and clears stored values.
 				return importEntries(ctx, f, c, TableImport{Content: file.Bytes(), Typed: true})
 			}
 		})
@@ -247,6 +250,7 @@ func parseDutyTime(text string) (time.Time, error) {
 		return time.Now(), nil
 	}
 	const layout = "2006-01-02 15:04"
+	// Append the default time, and cut it off again if text already has a time.
 	t, err := time.ParseInLocation(layout, (text + " 12:00")[:min(len(text)+6, len(layout))], duty.Zone)
 	if err != nil || len(text) > len(layout) {
 		return t, command.Usagef("%q is not now, or a Beijing time like '2026-12-20 20:00'", text)
@@ -430,6 +434,7 @@ func notifyTestCommand() command.Command {
 					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
 				r.Total = cmp.Or(r.Total, len(r.Notices))
+				// The test also fails if a gateway's answer could not be checked for success.
 				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) ||
 					slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
 				if err = command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {

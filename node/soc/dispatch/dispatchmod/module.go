@@ -1,4 +1,4 @@
-// Package dispatchmod keeps the directory and the duty roster, and notifies people.
+// Package dispatchmod keeps the directory of units, persons and assets and the duty roster, and notifies people.
 package dispatchmod
 
 import (
@@ -84,6 +84,7 @@ func (m *Module) open(h *module.Host) error {
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
+		// Filings are records of directory entries, which a site sends to the sites above it.
 		SendFilings: m.commitDirectory,
 		ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
 	})

@@ -31,7 +31,7 @@ const (
 type RosterImport struct {
 	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
-	// DryRun requests a dry run.
+	// DryRun validates the file and shows the result without applying it.
 	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
@@ -48,10 +48,11 @@ func rosterJSON(content []byte) (*duty.Roster, error) {
 func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
 	HandleWithService(router, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteRosterImport,
-		ID:      "import-roster",
-		Need:    user.RightTriage,
+		Method: "POST",
+		Path:   RouteRosterImport,
+		ID:     "import-roster",
+		Need:   user.RightTriage,
+		// The limit leaves room for base64 encoding and for the other fields.
 		BodyMax: duty.TableBytesMax*4/3 + 64<<10,
 		Summary: "Put a roster table in force, unless a row is bad",
 	}, func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {

@@ -32,8 +32,9 @@ type TableImport struct {
 	Columns    table.Mapping `json:"columns,omitempty" maxProperties:"256" doc:"the field for a heading of the file; empty leaves the column out"`
 	Overwrite  bool          `json:"overwrite,omitempty" doc:"rows may turn an entry into a different thing"`
 	ClearEmpty bool          `json:"clear_empty,omitempty" doc:"an empty cell clears the stored value"`
-	Typed      bool          `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
-	// DryRun requests a dry run.
+	// Typed marks a single entry that a user has typed. It implies Overwrite and ClearEmpty, and cannot be undone.
+	Typed bool `json:"typed,omitempty" doc:"one entry that somebody has typed: it overwrites and clears, and cannot be undone"`
+	// DryRun validates the file and shows the result without applying it.
 	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
@@ -47,7 +48,8 @@ type ImportUndo struct {
 type TableExport struct {
 	Format   string `json:"format" enum:"csv,xlsx"`
 	Language string `json:"language,omitempty" enum:"zh,en"`
-	Site     string `json:"site,omitempty" maxLength:"12" doc:"one below, instead of this one"`
+	// Site selects the directory of a site below. It defaults to this site.
+	Site string `json:"site,omitempty" maxLength:"12" doc:"one below, instead of this one"`
 }
 
 // HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
@@ -80,6 +82,7 @@ func HandleNoContent[I any](
 func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "directory"
 	type siteParams struct {
+		// Site selects the directory of a site below. It defaults to this site.
 		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 	}
 	HandleWithService(r, disp, tag, api.Operation{
@@ -126,6 +129,7 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	})
 }
 
+// entryRoutes adds the routes that save, remove, import and export one kind of directory entry.
 func entryRoutes[E any, P directory.Pointer[E]](
 	r *api.Router,
 	disp *dispatch.Service,
@@ -156,10 +160,11 @@ func entryRoutes[E any, P directory.Pointer[E]](
 			return list(svc).Remove(ctx, in.ID)
 		})
 	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    path + "/import",
-		ID:      "import-" + plural,
-		Need:    need,
+		Method: "POST",
+		Path:   path + "/import",
+		ID:     "import-" + plural,
+		Need:   need,
+		// The limit leaves room for base64 encoding and for the other fields.
 		BodyMax: TableBytesMax*4/3 + 1<<16,
 		Summary: "Enter a table of " + plural,
 	},

@@ -36,7 +36,8 @@ type DutyLine struct {
 	Text string `json:"text,omitempty" maxLength:"1000"`
 }
 
-// DutyRemark describes how a handover item or a call has ended.
+// DutyRemark describes how a handover item or a call has ended. A call is a notification that is pursued until somebody
+// confirms it.
 type DutyRemark struct {
 	Text string `json:"text" minLength:"1" maxLength:"500"`
 }
@@ -62,6 +63,7 @@ func callerName(ctx context.Context) string {
 func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
 	type week struct {
+		// Within is any moment of the requested week. It defaults to the current week.
 		Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
 	}
 	HandleWithService(r, disp, tag, api.Operation{
@@ -73,6 +75,7 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
 			overview, err := svc.DutyOverview(in.Within)
+			// Only users with the right to read alerts may see the duty log.
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 				overview.Notes = []*duty.Note{}
 			}
