@@ -96,8 +96,8 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 
 // filingRole translates the role under which a person is filed. It uses its own context, because a unit's leader is not
 // the leader of a shift.
-func (p Printer) filingRole(as string) string {
-	return i18n.Printer{Language: p.Language, Context: "directory"}.T(as)
+func (p Printer) filingRole(role string) string {
+	return i18n.Printer{Language: p.Language, Context: "directory"}.T(role)
 }
 
 // Roles formats the roles that the site must fill or that have a holder.
@@ -118,15 +118,15 @@ func (p Printer) Assets(found directory.Inventory) string {
 	t := terminal.NewTable("site", "id", "ip", "name", "type", "system", "place", "unit", "owner", "marks")
 	for _, f := range found.Assets {
 		a := f.Asset
-		marks := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
+		labels := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
 		for i, kind := range a.Data {
-			marks[1+i] = p.T(kind)
+			labels[1+i] = p.T(kind)
 		}
 		if a.CII {
-			marks = append(marks, p.T("CII"))
+			labels = append(labels, p.T("CII"))
 		}
 		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner,
-			strings.Join(marks, ", "))
+			strings.Join(labels, ", "))
 	}
 	return p.render(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
 }
