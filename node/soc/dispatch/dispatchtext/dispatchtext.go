@@ -73,6 +73,7 @@ func (p Printer) Units(c dispatch.Contacts) string {
 	name := nameResolver(c)
 	for _, u := range c.Units {
 		filing := "whole"
+		// Unfiled lists the units whose registration details are incomplete.
 		if slices.Contains(c.Unfiled, u.ID) {
 			filing = "incomplete"
 		}
@@ -105,6 +106,7 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	t := terminal.NewTable("role", "stored as", "lacks", "held by")
 	name := nameResolver(c)
 	for _, r := range c.Roles {
+		// Ours means that this site must fill the role. Lack says whether a holder or a deputy is missing.
 		if r.MustFill || len(r.Persons) > 0 {
 			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
 				terminal.Cut(name("person", r.Persons...), 60))
@@ -134,6 +136,7 @@ func (p Printer) Assets(found directory.Inventory) string {
 // Overview formats the week's shifts and the duty log.
 func (p Printer) Overview(overview dispatch.Overview) string {
 	watches := overview.Watches
+	// A Watch is one occurrence of a shift. Include the current one if it began before the week that is shown.
 	if overview.Now != nil && overview.Now.Start.Before(overview.Monday) {
 		watches = append([]duty.Watch{*overview.Now}, watches...)
 	}
@@ -220,6 +223,7 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 			for _, d := range round.Deliveries {
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()
+					// Summary means that the message was combined with others.
 				} else if d.Summary {
 					d.Error = "in a summary"
 				}
