@@ -30,8 +30,8 @@ func (n *simNode) staffed(name string) *user.Account {
 		FiledRole: directory.FiledResponder,
 	}))
 	shift := duty.Shift{
-		Start: "08:00",
-		Turns: []duty.Assignment{{Post: duty.Officer, Persons: []string{name}}, {Post: duty.Analyst}},
+		Start:       "08:00",
+		Assignments: []duty.Assignment{{Post: duty.Officer, Persons: []string{name}}, {Post: duty.Analyst}},
 	}
 	sure(0, o.Duty.SetRoster(ctx, duty.Roster{
 		From:   time.Now().AddDate(0, 0, -3).Format(time.DateOnly),

@@ -18,11 +18,11 @@ import (
 var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到",
 	"~", " - ", "~", " to ", "~")
 
-func foldRange(cell string) string {
+func normalizeRange(cell string) string {
 	return dashes.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
 }
 
-func isListMark(r rune) bool { return strings.ContainsRune("、,;\n", r) }
+func isListSeparator(r rune) bool { return strings.ContainsRune("、,;\n", r) }
 
 // weekdays is a set with a bit for each day, Monday being the lowest.
 type weekdays uint8
@@ -32,8 +32,8 @@ func (w weekdays) has(t time.Time) bool { return w>>((t.Weekday()+6)%7)&1 == 1 }
 var (
 	weekdayWord = regexp.MustCompile(
 		`(?:每?周|星期|礼拜)\s*[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?\b`)
-	// weekdayMark rewrites weekdays as the digits 1 (Monday) to 7, with ~ for a range and commas between items.
-	weekdayMark = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,",
+	// weekdayDigits rewrites weekdays as the digits 1 (Monday) to 7, with ~ for a range and commas between items.
+	weekdayDigits = strings.NewReplacer("周末", "67,", "双休日", "67,", "weekends", "67,", "weekend", "67,", "工作日", "1~5,",
 		"weekdays", "1~5,", "每天", "1~7,", "每日", "1~7,", "daily", "1~7,",
 		"一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "日", "7", "天", "7", "每周", "", "周", "", "星期", "",
 		"礼拜", "", "-", "~", " ", "", "和", ",", "、", ",", "/", ",",
@@ -43,7 +43,7 @@ var (
 
 // parseWeekdays parses 周一, 星期一至五, 周六、日, 周末, Mon-Fri or 1. It returns the empty set for anything else.
 func parseWeekdays(cell string) (set weekdays) {
-	text := weekdayMark.Replace(weekdayWord.ReplaceAllStringFunc(foldRange(cell), func(word string) string {
+	text := weekdayDigits.Replace(weekdayWord.ReplaceAllStringFunc(normalizeRange(cell), func(word string) string {
 		// Shorten an English name to three letters.
 		if word[0] <= 'z' {
 			return word[:3]
@@ -77,19 +77,19 @@ func parseNamedWeekdays(cell string) weekdays {
 }
 
 var (
-	noYear     = regexp.MustCompile(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
-	shortEnd   = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})$`)
-	emptyPair  = regexp.MustCompile(`\(\s*\)`)
-	hyphenated = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
+	chineseDateWithoutYear = regexp.MustCompile(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
+	monthDayPair           = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})$`)
+	emptyParens            = regexp.MustCompile(`\(\s*\)`)
+	hyphenatedRange        = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
 )
 
 // parseDays parses dates and ranges of dates. A date without a year gets the year that puts it closest to near.
 func parseDays(cell string, near time.Time) (days []time.Time, err error) {
-	for _, part := range strings.FieldsFunc(foldRange(cell), isListMark) {
+	for _, part := range strings.FieldsFunc(normalizeRange(cell), isListSeparator) {
 		namedWeekdays := weekdayWord.FindAllString(part, -1)
-		part = strings.TrimSpace(emptyPair.ReplaceAllString(weekdayWord.ReplaceAllString(part, ""), ""))
+		part = strings.TrimSpace(emptyParens.ReplaceAllString(weekdayWord.ReplaceAllString(part, ""), ""))
 		if !strings.Contains(part, "~") {
-			part = hyphenated.ReplaceAllString(part, "$1~$2")
+			part = hyphenatedRange.ReplaceAllString(part, "$1~$2")
 		}
 		from, to, isRange := strings.Cut(part, "~")
 		first, err := parseDay(from, near, days != nil)
@@ -124,13 +124,13 @@ func weekdayMismatch(t time.Time) error {
 // parseDay parses one date. If it follows another date in the same cell, its month may be omitted too.
 func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) {
 	compact := strings.ReplaceAll(text, " ", "")
-	m := noYear.FindStringSubmatch(compact)
+	m := chineseDateWithoutYear.FindStringSubmatch(compact)
 	if m == nil && followsDate {
-		m = shortEnd.FindStringSubmatch(compact)
+		m = monthDayPair.FindStringSubmatch(compact)
 	}
 	switch {
 	// A first date is ambiguous if it has the form 1-4, or has no month.
-	case m == nil && shortEnd.MatchString(compact), m != nil && m[1] == "" && !followsDate:
+	case m == nil && monthDayPair.MatchString(compact), m != nil && m[1] == "" && !followsDate:
 		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
 	case m == nil:
 		d, err := document.ParseDate(strings.TrimSpace(text), Zone)
@@ -207,7 +207,7 @@ func parseClock(m []string) (int, error) {
 // o'clock).
 func parseHours(cell string) (h shiftHours, err error) {
 	h = noHours
-	text := wholeDay.ReplaceAllString(foldRange(cell), "全天")
+	text := wholeDay.ReplaceAllString(normalizeRange(cell), "全天")
 	if m := clockRange.FindStringSubmatch(text); m != nil {
 		var errEnd error
 		h.start, err = parseClock(m[1:7])
@@ -221,7 +221,7 @@ func parseHours(cell string) (h shiftHours, err error) {
 	if strings.ContainsAny(strings.Trim(text, ": "), ":~") {
 		err = errors.New("write one shift's hours like 08:00-20:00")
 	}
-	h.name = document.FoldName(strings.Trim(emptyPair.ReplaceAllString(text, ""), "(): "))
+	h.name = document.FoldName(strings.Trim(emptyParens.ReplaceAllString(text, ""), "(): "))
 	return h, err
 }
 
@@ -262,7 +262,7 @@ func (p personFinder) find(cell string) (ids []string, err error) {
 		return []string{person.ID}, nil
 	}
 	for _, part := range strings.FieldsFunc(telephone.ReplaceAllString(cell, " "), func(r rune) bool {
-		return isListMark(r) || r == '/'
+		return isListSeparator(r) || r == '/'
 	}) {
 		words := strings.FieldsFunc(part, func(r rune) bool { return strings.ContainsRune(" ():", r) })
 		for len(words) > 0 {

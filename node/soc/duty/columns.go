@@ -98,7 +98,7 @@ func cutPost(text string) (post, rest string) {
 	if m == nil {
 		return "", text
 	}
-	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0],
+	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyParens.ReplaceAllString(strings.Replace(text, m[0],
 		"", 1), ""))
 }
 
@@ -176,28 +176,28 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	columns := map[string]personColumn{}
 	displayedField := map[string]string{}
-	for _, in := range found {
-		key := document.Heading(in.Heading)
+	for _, column := range found {
+		key := document.Heading(column.Heading)
 		field, isChosen := chosen[key]
-		c, ok := classifyColumn(in.Heading, cmp.Or(in.Field, field), isChosen)
+		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), isChosen)
 		if !ok {
 			continue
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
 		if _, duplicate := columns[key]; duplicate &&
 			slices.ContainsFunc(found, func(other table.Column) bool {
-				return other.Heading == in.Heading && other.Field != in.Field
+				return other.Heading == column.Heading && other.Field != column.Field
 			}) {
-			o.Mapping[in.Heading] = "" // the reader maps only one column to a field; rows are read by position
+			o.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
 		columns[key] = c
-		displayedField[key] = cmp.Or(field, headingFieldPrefix+in.Heading)
-		o.Mapping[in.Heading] = headingFieldPrefix + in.Heading
+		displayedField[key] = cmp.Or(field, headingFieldPrefix+column.Heading)
+		o.Mapping[column.Heading] = headingFieldPrefix + column.Heading
 		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
 			displayedField[key] = c.post
 		}
-		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + in.Heading})
+		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
 	}
 	t, err := table.Read(content, o)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {

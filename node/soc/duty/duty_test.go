@@ -20,7 +20,7 @@ func sure[T any](v T, err error) T {
 }
 
 func officers(start string, persons ...string) Shift {
-	return Shift{Name: start, Start: start, Turns: []Assignment{{Officer, persons}}}
+	return Shift{Name: start, Start: start, Assignments: []Assignment{{Officer, persons}}}
 }
 
 func TestWhoIsOnDuty(t *testing.T) {

@@ -97,7 +97,7 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 
 func (s Shift) exceedsLimits() bool {
 	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 ||
-		slices.ContainsFunc(s.Turns, func(assignment Assignment) bool { return len(assignment.Persons) > rotationMax })
+		slices.ContainsFunc(s.Assignments, func(assignment Assignment) bool { return len(assignment.Persons) > rotationMax })
 }
 
 // planRosters converts a table to rosters. It returns at least one roster, or at least one fault.
@@ -135,16 +135,16 @@ func planRosters(
 	if len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
-	if past := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); past < 0 {
+	if pastDays := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); pastDays < 0 {
 		return nil, nil, []Fault{
 			{
 				Text: "the table ended on " + formatDate(s.days[len(s.days)-1]) +
 					": who was on duty before today is not changed",
 			},
 		}
-	} else if past > 0 && len(all) > 0 {
-		s.days = s.days[past:]
-		s.note("days before today are left as they were: %d", past)
+	} else if pastDays > 0 && len(all) > 0 {
+		s.days = s.days[pastDays:]
+		s.note("days before today are left as they were: %d", pastDays)
 	}
 	rosters := s.rosters(posts)
 	return s, rosters, r.faults
@@ -170,14 +170,14 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 		next[r.From] = r
 		// Unless another roster begins the day after this one ends, resume the earlier roster then, or leave the posts
 		// vacant.
-		after := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
-		if s.weekly || inTable[after] || all[after] != nil {
+		dayAfter := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
+		if s.weekly || inTable[dayAfter] || all[dayAfter] != nil {
 			continue
 		}
-		if old := inForce(all, after); old != nil {
-			next[after] = old.resumedFrom(after)
+		if old := inForce(all, dayAfter); old != nil {
+			next[dayAfter] = old.resumedFrom(dayAfter)
 		} else {
-			next[after] = r.vacatedFrom(after)
+			next[dayAfter] = r.vacatedFrom(dayAfter)
 		}
 	}
 	if s.weekly {
@@ -189,19 +189,19 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
 			formatDate(last), between)
 	}
-	if after := formatDate(last.Add(day)); next[after].isStaffed() {
-		s.note("from %s on, the earlier roster holds again", after)
+	if dayAfter := formatDate(last.Add(day)); next[dayAfter].isStaffed() {
+		s.note("from %s on, the earlier roster holds again", dayAfter)
 	} else {
-		s.note("from %s on, nobody is on duty: import the next table before then", after)
+		s.note("from %s on, nobody is on duty: import the next table before then", dayAfter)
 	}
 	return next
 }
 
 // resumedFrom returns a roster that continues from a later day as r would have.
 func (r *Roster) resumedFrom(from string) *Roster {
-	passed := int(timeAt(from, "00:00").Sub(timeAt(r.From, "00:00")) / day)
+	daysPassed := int(timeAt(from, "00:00").Sub(timeAt(r.From, "00:00")) / day)
 	return r.withPersons(from, func(persons []string) []string {
-		i := passed % max(len(persons), 1)
+		i := daysPassed % max(len(persons), 1)
 		return append(append([]string{}, persons[i:]...), persons[:i]...)
 	})
 }
@@ -215,9 +215,9 @@ func (r *Roster) vacatedFrom(from string) *Roster {
 func (r *Roster) withPersons(from string, persons func([]string) []string) *Roster {
 	other := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
 	for i, s := range r.Shifts {
-		other.Shifts[i].Turns = slices.Clone(s.Turns)
-		for j, t := range s.Turns {
-			other.Shifts[i].Turns[j].Persons = persons(t.Persons)
+		other.Shifts[i].Assignments = slices.Clone(s.Assignments)
+		for j, t := range s.Assignments {
+			other.Shifts[i].Assignments[j].Persons = persons(t.Persons)
 		}
 	}
 	return other
@@ -225,7 +225,7 @@ func (r *Roster) withPersons(from string, persons func([]string) []string) *Rost
 
 func (r *Roster) isStaffed() bool {
 	for _, s := range r.Shifts {
-		for _, t := range s.Turns {
+		for _, t := range s.Assignments {
 			if slices.ContainsFunc(t.Persons, func(id string) bool { return id != "" }) {
 				return true
 			}
@@ -246,7 +246,7 @@ func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps 
 		for _, holder := range w.Holders {
 			if holder.Person == "" {
 				vacant++
-			} else if holder.Instead {
+			} else if holder.Substitute {
 				substituted++
 			}
 		}

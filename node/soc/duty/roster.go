@@ -45,9 +45,9 @@ type Roster struct {
 
 // Shift is a daily shift, which lasts until the next one begins.
 type Shift struct {
-	Name  string       `json:"name" minLength:"1" maxLength:"32"`
-	Start string       `json:"start" doc:"08:00, Beijing time"`
-	Turns []Assignment `json:"turns" maxItems:"4" doc:"the posts that must be filled"`
+	Name        string       `json:"name" minLength:"1" maxLength:"32"`
+	Start       string       `json:"start" doc:"08:00, Beijing time"`
+	Assignments []Assignment `json:"turns" maxItems:"4" doc:"the posts that must be filled"`
 }
 
 // Assignment lists the persons who take a post in rotation.
@@ -83,10 +83,10 @@ type Watch struct {
 
 // Seat is a post of a Watch with its holder. Without a person it is vacant.
 type Seat struct {
-	Post    string `json:"post" enum:"leader,officer,analyst,backup"`
-	Person  string `json:"person,omitempty"`
-	Name    string `json:"name,omitempty"`
-	Instead bool   `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
+	Post       string `json:"post" enum:"leader,officer,analyst,backup"`
+	Person     string `json:"person,omitempty"`
+	Name       string `json:"name,omitempty"`
+	Substitute bool   `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
 }
 
 // Holder returns the ID of the person who holds a post, or "" if the post is vacant or w is nil.
@@ -181,11 +181,11 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 		if timeAt(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
 			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
 		}
-		slices.SortFunc(s.Turns, func(a, b Assignment) int {
+		slices.SortFunc(s.Assignments, func(a, b Assignment) int {
 			return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post)
 		})
-		for j, t := range s.Turns {
-			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Turns[j-1].Post == t.Post {
+		for j, t := range s.Assignments {
+			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Assignments[j-1].Post == t.Post {
 				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
 			}
 			for k := range t.Persons {
@@ -266,7 +266,7 @@ func watchesOf(
 			if !w.End.After(from) || !w.Start.Before(to) {
 				continue
 			}
-			for _, t := range s.Turns {
+			for _, t := range s.Assignments {
 				w.Holders = append(w.Holders, w.holderOf(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
 			}
 			list = append(list, w)
@@ -293,7 +293,7 @@ func (w *Watch) holderOf(
 	if p == nil {
 		return Seat{Post: assignment.Post}
 	}
-	return Seat{Post: assignment.Post, Person: p.ID, Name: p.Name, Instead: p.ID != planned}
+	return Seat{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
 }
 
 // At returns the shift at time t, or nil if no roster applies then.

@@ -61,10 +61,10 @@ type rowReader struct {
 	row            table.Row
 }
 
-func (r *rowReader) fail(place Fault, err error) {
-	place.Text = err.Error()
-	if len(r.faults) < faultsMax && !slices.Contains(r.faults, place) {
-		r.faults = append(r.faults, place)
+func (r *rowReader) fail(fault Fault, err error) {
+	fault.Text = err.Error()
+	if len(r.faults) < faultsMax && !slices.Contains(r.faults, fault) {
+		r.faults = append(r.faults, fault)
 	}
 }
 
@@ -173,7 +173,7 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 	e.weekdays = parseWeekdays(named)
 	if e.weekdays == 0 && named != "" {
 		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday
-		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(foldRange(dates), "~、,") {
+		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(normalizeRange(dates), "~、,") {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
 		}
 		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)

@@ -13,8 +13,8 @@ import (
 // slot is one shift of one day of a table.
 type slot struct {
 	shiftHours
-	posts map[string][]string // the persons named; a post that has a column but no name is vacant
-	place Fault
+	posts    map[string][]string // the persons named; a post that has a column but no name is vacant
+	location Fault
 }
 
 func (s *slot) add(post string, persons []string) {
@@ -141,7 +141,7 @@ func (s *schedule) put(d time.Time, e entry) {
 	}
 	sl := s.slots[d.Unix()][e.hours.start]
 	if sl == nil {
-		sl = &slot{shiftHours: e.hours, posts: map[string][]string{}, place: e.location}
+		sl = &slot{shiftHours: e.hours, posts: map[string][]string{}, location: e.location}
 		s.slots[d.Unix()][e.hours.start] = sl
 	}
 	if sl.name != e.hours.name && sl.name != "" && e.hours.name != "" && sl.name != allDay && e.hours.name != allDay {
@@ -150,7 +150,7 @@ func (s *schedule) put(d time.Time, e entry) {
 	}
 	sl.add(e.post, e.persons)
 	if len(sl.posts[e.post]) > 1 && e.persons != nil {
-		sl.place = e.location
+		sl.location = e.location
 	}
 }
 
@@ -172,7 +172,7 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	allDaySlot := slots[unstated]
 	delete(slots, unstated)
 	if allDaySlot != nil && len(slots) == 0 {
-		slots[s.starts[0]] = &slot{shiftHours{allDay, s.starts[0], unstated}, nil, allDaySlot.place}
+		slots[s.starts[0]] = &slot{shiftHours{allDay, s.starts[0], unstated}, nil, allDaySlot.location}
 	}
 	yesterday := d.Add(-day)
 	if s.weekly && d.Equal(s.days[0]) {
@@ -204,9 +204,9 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 			continue
 		}
 		list = append(list, Shift{
-			Name:  fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))),
-			Start: formatClock(start),
-			Turns: s.assignPosts(sl, allDaySlot, posts),
+			Name:        fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))),
+			Start:       formatClock(start),
+			Assignments: s.assignPosts(sl, allDaySlot, posts),
 		})
 	}
 	return list
@@ -222,10 +222,10 @@ func (s *schedule) noteEarlyEnd(sl *slot, next int) {
 
 // assignPosts assigns the persons of a shift to its posts. A post has one holder, so further persons in a cell take the
 // free posts of backup and analyst.
-func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (turns []Assignment) {
+func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (assignments []Assignment) {
 	holder := map[string]string{}
 	var extra []string
-	place := sl.place
+	location := sl.location
 	for _, post := range posts {
 		from := sl
 		if len(sl.posts[post]) == 0 && allDaySlot != nil {
@@ -237,7 +237,7 @@ func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (turns []As
 		}
 		if len(from.posts[post]) > 1 {
 			extra = append(extra, from.posts[post][1:]...)
-			place = from.place
+			location = from.location
 		}
 	}
 	for _, post := range []string{Backup, Analyst} {
@@ -248,21 +248,21 @@ func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (turns []As
 		}
 	}
 	if len(extra) > 0 {
-		s.fail(place,
+		s.fail(location,
 			errors.New("too many persons for one shift: it has one leader, one officer, one analyst and one backup"))
 	}
 	for _, post := range Posts() {
 		if id, ok := holder[post]; ok {
-			turns = append(turns, Assignment{post, []string{id}})
+			assignments = append(assignments, Assignment{post, []string{id}})
 		}
 	}
-	return turns
+	return assignments
 }
 
 func sameShape(a, b []Shift) bool {
 	return slices.EqualFunc(a, b, func(a, b Shift) bool {
 		return a.Name == b.Name && a.Start == b.Start &&
-			slices.EqualFunc(a.Turns, b.Turns, func(a, b Assignment) bool { return a.Post == b.Post })
+			slices.EqualFunc(a.Assignments, b.Assignments, func(a, b Assignment) bool { return a.Post == b.Post })
 	})
 }
 
@@ -280,8 +280,8 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 			continue
 		}
 		for j, shift := range list[len(list)-1].Shifts {
-			for k := range shift.Turns {
-				shift.Turns[k].Persons = append(shift.Turns[k].Persons, shifts[j].Turns[k].Persons...)
+			for k := range shift.Assignments {
+				shift.Assignments[k].Persons = append(shift.Assignments[k].Persons, shifts[j].Assignments[k].Persons...)
 			}
 		}
 	}
@@ -293,7 +293,7 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 	all := slices.Clone(posts)
 	for _, d := range s.days {
 		for _, shift := range s.shifts(d, posts) {
-			for _, t := range shift.Turns {
+			for _, t := range shift.Assignments {
 				if !slices.Contains(all, t.Post) {
 					all = append(all, t.Post)
 				}
@@ -304,4 +304,4 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 }
 
 // length returns the number of days of a roster that was made from a table.
-func (r *Roster) length() int { return len(r.Shifts[0].Turns[0].Persons) }
+func (r *Roster) length() int { return len(r.Shifts[0].Assignments[0].Persons) }

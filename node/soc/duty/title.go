@@ -60,7 +60,7 @@ func (t *titleMonth) near(otherwise time.Time) time.Time {
 
 // complete prefixes the month to a cell that has only the day.
 func (t *titleMonth) complete(cell string) (string, error) {
-	m := dayAlone.FindStringSubmatch(foldRange(cell))
+	m := dayAlone.FindStringSubmatch(normalizeRange(cell))
 	if m == nil || t.month == 0 {
 		return cell, nil
 	}

@@ -59,7 +59,7 @@ func newRoom(t *testing.T, gateways ...gateway.Gateway) *room {
 	}
 	sure(0, r.cfg.Duty.SetRoster(t.Context(), duty.Roster{
 		From:   time.Now().AddDate(0, 0, -3).Format(time.DateOnly),
-		Shifts: []duty.Shift{{Start: "08:00", Turns: turns}},
+		Shifts: []duty.Shift{{Start: "08:00", Assignments: turns}},
 	}))
 	for _, g := range gateways {
 		sure(0, r.SetChannel(t.Context(), Channel{Head: docstore.Head{ID: g.Kind}, Gateway: g}, true))
