@@ -18,6 +18,7 @@ import (
 var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到",
 	"~", " - ", "~", " to ", "~")
 
+// normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range.
 func normalizeRange(cell string) string {
 	return dashes.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
 }
@@ -57,6 +58,7 @@ func parseWeekdays(cell string) (set weekdays) {
 		switch text[i] {
 		case ',':
 		case '~':
+			// Add the days from the digit before "~" up to the digit after it, wrapping around the week.
 			for d := text[i-1] - '1'; d != text[i+1]-'1'; d = (d + 1) % 7 {
 				set |= 1 << d
 			}
@@ -80,7 +82,8 @@ var (
 	chineseDateWithoutYear = regexp.MustCompile(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
 	monthDayPair           = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})$`)
 	emptyParens            = regexp.MustCompile(`\(\s*\)`)
-	hyphenatedRange        = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
+	// This matches a range whose ends are joined by a plain hyphen, and captures both ends.
+	hyphenatedRange = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
 )
 
 // parseDays parses dates and ranges of dates. A date without a year gets the year that puts it closest to near.
@@ -208,6 +211,7 @@ func parseClock(m []string) (int, error) {
 func parseHours(cell string) (h shiftHours, err error) {
 	h = noHours
 	text := wholeDay.ReplaceAllString(normalizeRange(cell), "全天")
+	// Remove the hours from text. The rest is the shift's name.
 	if m := clockRange.FindStringSubmatch(text); m != nil {
 		var errEnd error
 		h.start, err = parseClock(m[1:7])

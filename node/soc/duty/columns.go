@@ -82,12 +82,14 @@ var postWords = func() map[string]string {
 }()
 
 var (
+	// postWord matches the longest word for a post, optionally followed by 姓名 (name) and a numbering such as 2 or (a).
 	postWord = regexp.MustCompile(`(?i)(` +
 		strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
 			return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
 		}),
 			"|") +
 		`)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
+	// shiftWord matches the usual names of shifts, such as day, night or morning.
 	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
 )
 
@@ -122,6 +124,7 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	}
 	var err error
 	c.hours, err = parseHours(rest)
+	// The heading must name a usual shift, or give hours without mentioning a telephone (电话).
 	return c, err == nil &&
 		(shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
 }
@@ -184,6 +187,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			continue
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
+		// This column repeats the heading of an earlier one.
 		if _, duplicate := columns[key]; duplicate &&
 			slices.ContainsFunc(found, func(other table.Column) bool {
 				return other.Heading == column.Heading && other.Field != column.Field
@@ -194,6 +198,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		columns[key] = c
 		displayedField[key] = cmp.Or(field, headingFieldPrefix+column.Heading)
 		o.Mapping[column.Heading] = headingFieldPrefix + column.Heading
+		// A heading that names only a post is shown as that post's field.
 		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
 			displayedField[key] = c.post
 		}
@@ -205,6 +210,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
+	// A 姓名 (name) column is ambiguous if a row of headings above it was skipped, because that row may have given its
+	// post.
 	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 &&
 		slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
 			return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
@@ -241,6 +248,8 @@ func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
+		// The column has no field for names. It counts only if its heading parses, and neither the user nor the reader
+		// has mapped it to another field.
 		return c, parsed && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true

@@ -16,7 +16,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Imported is the result of importing a roster table.
+// Imported is the result of importing a roster table. A table of dates may yield several rosters. Roster is only the
+// first of them, so displays should use Watches, which lists every occurrence of a shift that the table sets. If there
+// are Faults, Roster is nil and nothing is applied.
 type Imported struct {
 	Roster  *Roster        `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
 	Watches []Watch        `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
@@ -135,6 +137,7 @@ func planRosters(
 	if len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
+	// The index of the first day from today on is the number of past days. Only a site's first roster may set those.
 	if pastDays := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); pastDays < 0 {
 		return nil, nil, []Fault{
 			{
@@ -212,6 +215,7 @@ func (r *Roster) vacatedFrom(from string) *Roster {
 	return r.withPersons(from, func([]string) []string { return []string{""} })
 }
 
+// withPersons returns a copy of r that begins on another day, with each rotation replaced by the result of persons.
 func (r *Roster) withPersons(from string, persons func([]string) []string) *Roster {
 	other := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
 	for i, s := range r.Shifts {

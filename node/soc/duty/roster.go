@@ -83,10 +83,11 @@ type Watch struct {
 
 // Seat is a post of a Watch with its holder. Without a person it is vacant.
 type Seat struct {
-	Post       string `json:"post" enum:"leader,officer,analyst,backup"`
-	Person     string `json:"person,omitempty"`
-	Name       string `json:"name,omitempty"`
-	Substitute bool   `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
+	Post   string `json:"post" enum:"leader,officer,analyst,backup"`
+	Person string `json:"person,omitempty"`
+	Name   string `json:"name,omitempty"`
+	// Substitute means that the holder is not the planned person, but took the post by a swap or as a deputy.
+	Substitute bool `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
 }
 
 // Holder returns the ID of the person who holds a post, or "" if the post is vacant or w is nil.
@@ -169,6 +170,7 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	return svc.store.Commit(ctx, "roster "+r.From, "saved", append(changes, svc.rosters.Put(&r))...)
 }
 
+// check validates r. It also sorts the shifts and posts, and replaces the persons' names with their IDs.
 func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	if first := timeAt(r.From, "00:00"); time.Since(first).Abs() > retention || len(r.Shifts) == 0 {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
@@ -216,6 +218,7 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
 		return err
 	}
+	// The watch must exist, must not have ended, must begin within the retention period, and must have the post.
 	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
 		!slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
 		return docstore.Invalidf("no shift in the coming year has the post %q at that time", s.Post)
@@ -250,6 +253,7 @@ func watchesOf(
 	v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time,
 ) []Watch {
 	list, now := []Watch{}, time.Now()
+	// Look beyond both ends of the interval, because a shift can span midnight.
 	for at := from.Add(-day); at.Before(to.Add(2 * day)); at = at.Add(day) {
 		r := inForce(rosters, formatDate(at))
 		if r == nil {
@@ -288,6 +292,7 @@ func (w *Watch) holderOf(
 	}
 	p := v.Person(id)
 	if w.End.After(now) { // current absences do not apply to past shifts
+		// Acting returns the person, or a deputy if the person is absent.
 		p = v.Acting(id, w.Start)
 	}
 	if p == nil {

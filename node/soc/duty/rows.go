@@ -118,6 +118,7 @@ func (r *rowReader) load(row table.Row) {
 			r.cells["date"], r.cells["hours"], r.headings["date"] = r.cells["hours"], "", r.headings["hours"]
 		}
 	}
+	// The table has a column of dates or weekdays, but this row names no day, so repeat the row above.
 	if r.cells["date"]+r.cells["weekday"]+r.cells["until"] == "" && r.headings["date"]+r.headings["weekday"] != "" {
 		r.cells["date"], r.cells["weekday"], r.cells["until"] = r.above["date"], r.above["weekday"], r.above["until"]
 	}
@@ -137,6 +138,8 @@ func (r *rowReader) read(row table.Row) {
 		r.nonNameColumns = map[string]bool{}
 		for _, c := range r.names {
 			below := document.Heading(r.cells[c.field])
+			// A column holds no names if its second heading is something other than 姓名, empty, or a repetition of the
+			// first.
 			r.nonNameColumns[c.field] = below != nameHeading && below != "" &&
 				below != document.Heading(r.headings[c.field])
 		}
@@ -176,6 +179,7 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(normalizeRange(dates), "~、,") {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
 		}
+		// Monday is the lowest bit.
 		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)
 	}
 	if set := parseNamedWeekdays(dates); set != 0 && named == "" {
@@ -185,6 +189,7 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 	if dates == "" {
 		return "", nil
 	}
+	// Complete the dates with the month from the sheet's title.
 	dates, err = r.month.complete(dates)
 	if err != nil {
 		return "date", err
@@ -221,6 +226,7 @@ func (r *rowReader) readShift(e *entry) (field string, err error) {
 		case field != "post" && field != "shift" && h.name != "" && !shiftWord.MatchString(h.name):
 			return field, errors.New("write hours like 08:00-20:00")
 		case field == "end":
+			// parseHours returns a single time as the start, but in this column it is the end.
 			h.start, h.end = unstated, h.start
 		}
 		e.post, e.hours = cmp.Or(e.post, post), e.hours.or(h)

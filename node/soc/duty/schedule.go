@@ -13,7 +13,8 @@ import (
 // slot is one shift of one day of a table.
 type slot struct {
 	shiftHours
-	posts    map[string][]string // the persons named; a post that has a column but no name is vacant
+	posts map[string][]string // the persons named; a post that has a column but no name is vacant
+	// location identifies the table's cell, for use in a fault.
 	location Fault
 }
 
@@ -50,6 +51,7 @@ const (
 	defaultStart = 8 * 60
 )
 
+// defaultStarts maps the usual names of day and night shifts to their start, in minutes of the day.
 var defaultStarts = map[string]int{
 	"白班": defaultStart, "日班": defaultStart, "白天": defaultStart, "day": defaultStart, "day shift": defaultStart,
 	"夜班": 20 * 60, "晚班": 20 * 60, "夜间": 20 * 60, "晚上": 20 * 60, "night": 20 * 60, "night shift": 20 * 60,
@@ -109,6 +111,7 @@ func (s *schedule) fill(entries []entry, current *Roster) {
 		case e.days == nil && e.persons != nil:
 			s.fail(e.location, errors.New("it has no date, although other rows have"))
 		}
+		// Name the shift that starts at this time, unless it already has a name other than "all day" (全天).
 		if e.hours.start != unstated && (s.names[e.hours.start] == "" || s.names[e.hours.start] == allDay) {
 			s.names[e.hours.start] = e.hours.name
 			if len(s.names) > shiftsMax {
@@ -144,6 +147,7 @@ func (s *schedule) put(d time.Time, e entry) {
 		sl = &slot{shiftHours: e.hours, posts: map[string][]string{}, location: e.location}
 		s.slots[d.Unix()][e.hours.start] = sl
 	}
+	// Two differently named shifts cannot start at the same time. An unnamed or all-day shift conflicts with none.
 	if sl.name != e.hours.name && sl.name != "" && e.hours.name != "" && sl.name != allDay && e.hours.name != allDay {
 		s.fail(e.location, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", sl.name, e.hours.name,
 			formatClock(sl.start)))
@@ -274,6 +278,8 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 	}
 	for i, d := range s.days {
 		shifts := s.shifts(d, posts)
+		// Start a new roster on the first day, after a gap in the days, when the rotation is full, or when the shifts
+		// or posts change.
 		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == rotationMax ||
 			!sameShape(list[len(list)-1].Shifts, shifts) {
 			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
