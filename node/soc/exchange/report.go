@@ -154,13 +154,13 @@ func (s *Service) commit(ctx context.Context, object, what string, changes ...do
 // findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
 // opened none.
 func (s *Service) findOpenedCase(
-	ctx context.Context, who cases.Caller, o cases.Opening, first time.Time,
+	ctx context.Context, who cases.Caller, o cases.Opening, firstReceived time.Time,
 ) (cases.View, error) {
 	var numbers []string
 	err := s.cases.Each(ctx, who, cases.Filter{
 		Kind:  o.Kind,
 		Scope: s.cases.Log.Site.String() + "!",
-		From:  first.Add(-openTimeout),
+		From:  firstReceived.Add(-openTimeout),
 	}, func(r *cases.Row) bool {
 		if r.Source == caseSource {
 			numbers = append(numbers, r.Number)
