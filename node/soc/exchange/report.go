@@ -22,7 +22,8 @@ const (
 	openTimeout = time.Minute
 )
 
-// Report holds the fields common to a platform's incidents and warnings.
+// Report holds the fields common to the incidents and warnings that a third-party platform reports. ID is the
+// platform's own reference. Repeating it opens no second case.
 type Report struct {
 	ID    string `json:"id" pattern:"^[A-Za-z0-9._:-]{1,64}$" doc:"the platform's own; the same again opens no second case"`
 	Title string `json:"title" minLength:"1" maxLength:"200"`
@@ -158,7 +159,8 @@ func (s *Service) findOpenedCase(
 ) (cases.View, error) {
 	var numbers []string
 	err := s.cases.Each(ctx, who, cases.Filter{
-		Kind:  o.Kind,
+		Kind: o.Kind,
+		// The suffix "!" selects this site without its subtree.
 		Scope: s.cases.Log.Site.String() + "!",
 		From:  firstReceived.Add(-openTimeout),
 	}, func(r *cases.Row) bool {
@@ -189,6 +191,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A receipt is settled unless its case is open or its call may still be running.
 	settled := slices.DeleteFunc(slices.Clone(all), func(r *receipt) bool {
 		return open[r.Number] || r.Number == "" && time.Since(r.Changed) < openTimeout
 	})
