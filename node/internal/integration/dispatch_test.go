@@ -38,7 +38,7 @@ func (n *simNode) staffed(name string) *user.Account {
 		Shifts: []duty.Shift{shift},
 	}))
 	rules := sure(o.Notifier.Rules())
-	rules.Cap, rules.EscalateMinutes = 2, 1
+	rules.IndividualAlertsMax, rules.EscalateMinutes = 2, 1
 	sure(0, o.Notifier.SetRules(ctx, *rules))
 	return &user.Account{Profile: account.Profile, Roles: account.Roles}
 }

@@ -125,7 +125,7 @@ func (c alertClass) messages(
 	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
 ) (messages []notify.Message) {
 	// Count this class's recent notices against the cap, and find the groups already notified and the last summary.
-	remaining := rules.Cap
+	remaining := rules.IndividualAlertsMax
 	attemptsLeft := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
 	lastSummary := time.Time{}

@@ -191,13 +191,13 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
-		Key:     testKeyPrefix + docstore.NewID(),
-		Kind:    notify.KindDuty,
-		To:      t.To,
-		Only:    t.Channel,
-		Urgent:  true,
-		Confirm: t.Channel == "",
-		Title:   notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
+		Key:         testKeyPrefix + docstore.NewID(),
+		Kind:        notify.KindDuty,
+		To:          t.To,
+		TestChannel: t.Channel,
+		Urgent:      true,
+		Confirm:     t.Channel == "",
+		Title:       notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
 		Body: notify.Text{
 			ZH: by + " 正在测试通知是否可达，并非真实事件。",
 			EN: by + " is testing notifications. This is not an incident.",

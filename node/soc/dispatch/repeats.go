@@ -18,12 +18,12 @@ func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.Channel
 	since := time.Now().Add(-rateWindow)
 	// The count restarts when a channel's settings change, so that the corrected settings can be tested.
 	for _, s := range channels {
-		if s.Channel.ID == m.Only && s.Channel.Changed.After(since) {
+		if s.Channel.ID == m.TestChannel && s.Channel.Changed.After(since) {
 			since = s.Channel.Changed
 		}
 	}
 	earlier, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
-		return strings.HasPrefix(n.Key, testKeyPrefix) && n.Only == m.Only && n.At.After(since)
+		return strings.HasPrefix(n.Key, testKeyPrefix) && n.TestChannel == m.TestChannel && n.At.After(since)
 	})
 	if err != nil {
 		return err

@@ -61,7 +61,7 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 		return !at.After(now)
 	}
 	for _, n := range notices {
-		if n.State == Calling && due(n.Next) && len(work.escalations) < batchMax {
+		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
 			work.escalations = append(work.escalations, n.ID)
 		}
 		for at, d := range n.deliveries {
@@ -141,7 +141,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 // escalate starts the next round of each given notice that is still unconfirmed after its deadline.
 func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) error {
 	return n.updateNotices(ctx, "called on", ids, func(notice *Notice) bool {
-		if notice.State != Calling || notice.Next.After(s.now) {
+		if notice.State != Calling || notice.NextRoundAt.After(s.now) {
 			return false
 		}
 		s.startNextRound(notice)
@@ -176,7 +176,9 @@ func (s *snapshot) channel(name string) *Channel {
 }
 
 // isClosedTo reports whether the channel is removed or disabled. A test message may use a disabled channel.
-func (c *Channel) isClosedTo(dd dueDelivery) bool { return c == nil || c.Off && dd.notice.Only == "" }
+func (c *Channel) isClosedTo(dd dueDelivery) bool {
+	return c == nil || c.Off && dd.notice.TestChannel == ""
+}
 
 // nextBatch selects the next batch from the due deliveries of a channel.
 func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
@@ -314,13 +316,13 @@ func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
 			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
-	mark := ""
+	drillPrefix := ""
 	msg.Title = n.Title.In(language)
 	if n.Drill {
-		mark = drillMark.In(language)
+		drillPrefix = drillMark.In(language)
 	}
-	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, mark),
+	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, drillPrefix),
 		"{body}", n.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
-	msg.Text = mark + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
+	msg.Text = drillPrefix + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
 	return msg
 }

@@ -81,7 +81,7 @@ func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*
 		if read := notice.markReadBy(account); !notice.AwaitsConfirmation() {
 			return read
 		}
-		notice.State, notice.Answer, notice.Next = Confirmed, &a, time.Time{}
+		notice.State, notice.Answer, notice.NextRoundAt = Confirmed, &a, time.Time{}
 		for _, d := range notice.deliveries {
 			if d.State == Waiting {
 				d.State = Dropped

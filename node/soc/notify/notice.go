@@ -51,14 +51,14 @@ func Kinds() []string {
 // Message is a notification to send.
 type Message struct {
 	// Key deduplicates messages: Send ignores a message whose key it has already accepted.
-	Key    string    `json:"key" doc:"a message is taken once by it"`
-	Kind   string    `json:"kind"`
-	To     []Address `json:"-"`
-	Only   string    `json:"only,omitempty" doc:"the one channel that a test goes through"`
-	Title  Text      `json:"title"`
-	Body   Text      `json:"body"`
-	Link   string    `json:"link,omitempty" doc:"a page of the console"`
-	Urgent bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
+	Key         string    `json:"key" doc:"a message is taken once by it"`
+	Kind        string    `json:"kind"`
+	To          []Address `json:"-"`
+	TestChannel string    `json:"only,omitempty" doc:"the one channel that a test goes through"`
+	Title       Text      `json:"title"`
+	Body        Text      `json:"body"`
+	Link        string    `json:"link,omitempty" doc:"a page of the console"`
+	Urgent      bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
 	// Confirm makes the notice escalate to the next round until someone confirms it.
 	Confirm bool `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
 	Drill   bool `json:"drill,omitempty"`
@@ -84,11 +84,11 @@ type Notice struct {
 	For Address   `json:"for"`
 	// Copy is set on every notice of a message but the first. Shared channels (chat robots, webhooks and files) get
 	// only the first.
-	Copy   bool      `json:"copy,omitempty" doc:"not the first notice of its message: robots, webhooks and files have had that one"`
-	State  string    `json:"state" enum:"told,calling,confirmed,unanswered,nobody"`
-	Rounds []Round   `json:"rounds"`
-	Next   time.Time `json:"next,omitzero" doc:"calling: when the next round begins"`
-	Answer *Answer   `json:"answer,omitempty"`
+	Copy        bool      `json:"copy,omitempty" doc:"not the first notice of its message: robots, webhooks and files have had that one"`
+	State       string    `json:"state" enum:"told,calling,confirmed,unanswered,nobody"`
+	Rounds      []Round   `json:"rounds"`
+	NextRoundAt time.Time `json:"next,omitzero" doc:"calling: when the next round begins"`
+	Answer      *Answer   `json:"answer,omitempty"`
 }
 
 // Answer is a confirmation.

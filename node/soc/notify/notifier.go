@@ -84,7 +84,7 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 	s := &snapshot{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
 	var errs [4]error
 	s.people, errs[0] = n.cfg.People()
-	s.watch, errs[1] = n.cfg.Duty.At(s.now)
+	s.shift, errs[1] = n.cfg.Duty.At(s.now)
 	s.rules, errs[2] = n.Rules()
 	s.channels, errs[3] = n.sortedChannels()
 	return s, errors.Join(errs[:]...)
@@ -110,26 +110,26 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	defer n.writeMu.Unlock()
 	return docstore.Retry(func() error {
 		s, errSnapshot := n.loadSnapshot()
-		present, err := n.notices.All()
+		stored, err := n.notices.All()
 		if err = errors.Join(err, errSnapshot); err != nil {
 			return err
 		}
-		var fresh []*Notice
+		var newNotices []*Notice
 		seen := map[string]bool{}
 		for _, m := range messages {
-			if seen[m.Key] || present[n.noticeID(m.Key, 0)] != nil {
+			if seen[m.Key] || stored[n.noticeID(m.Key, 0)] != nil {
 				continue
 			}
 			seen[m.Key] = true
 			// notice 0 is stored last, so its presence means that all are stored
 			for i, notice := range slices.Backward(s.buildNotices(m)) {
 				notice.ID = n.noticeID(m.Key, i)
-				if present[notice.ID] == nil {
-					fresh = append(fresh, notice)
+				if stored[notice.ID] == nil {
+					newNotices = append(newNotices, notice)
 				}
 			}
 		}
-		for batch := range slices.Chunk(fresh, batchMax) {
+		for batch := range slices.Chunk(newNotices, batchMax) {
 			if err := n.storeNotices(ctx, batch); err != nil {
 				return err
 			}
@@ -139,27 +139,27 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 }
 
 // storeNotices commits new notices, and evicts the oldest ones if the total would exceed noticesMax.
-func (n *Notifier) storeNotices(ctx context.Context, fresh []*Notice) error {
-	present, err := n.notices.All()
+func (n *Notifier) storeNotices(ctx context.Context, newNotices []*Notice) error {
+	stored, err := n.notices.All()
 	if err != nil {
 		return err
 	}
 	var changes []docstore.Change
-	if len(present)+len(fresh) > noticesMax {
-		for _, old := range slices.SortedFunc(maps.Values(present), newestFirst)[noticesMax-batchMax:] {
+	if len(stored)+len(newNotices) > noticesMax {
+		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-batchMax:] {
 			changes = append(changes, n.notices.Remove(old))
 			if old.State == Calling {
 				n.recordUnreached(old, "a call gave way to newer ones")
 			}
 		}
 	}
-	for _, notice := range fresh {
+	for _, notice := range newNotices {
 		changes = append(changes, n.notices.Put(notice))
 		if notice.State == NoRecipient {
 			n.Unreached.Add(1)
 		}
 	}
-	return n.cfg.Docs.Commit(ctx, "notice "+fresh[0].ID, fmt.Sprintf("sent: %d", len(fresh)), changes...)
+	return n.cfg.Docs.Commit(ctx, "notice "+newNotices[0].ID, fmt.Sprintf("sent: %d", len(newNotices)), changes...)
 }
 
 func (n *Notifier) recordUnreached(notice *Notice, reason string) {
@@ -219,16 +219,16 @@ func (n *Notifier) updateNotices(ctx context.Context, auditText string, ids []st
 	n.writeMu.Lock()
 	defer n.writeMu.Unlock()
 	return docstore.Retry(func() error {
-		present, err := n.notices.All()
+		stored, err := n.notices.All()
 		if err != nil || len(ids) == 0 {
 			return err
 		}
 		var changes []docstore.Change
 		for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-			if present[id] == nil {
+			if stored[id] == nil {
 				continue
 			}
-			if c := present[id].clone(); edit(c) {
+			if c := stored[id].clone(); edit(c) {
 				changes = append(changes, n.notices.Put(c))
 			}
 		}

@@ -233,7 +233,7 @@ func TestSettingsThatAreRefused(t *testing.T) {
 		t.Error(text)
 	}
 	stolen, local, lonely := shown, Channel{Head: docstore.Head{ID: "x"}, Gateway: hook}, defaultRules()
-	stolen.Body, local.Local, lonely.Ways[KindAlert] = "to={phone}&text={text}{secret}", true, nil
+	stolen.Body, local.Local, lonely.ChannelKinds[KindAlert] = "to={phone}&text={text}{secret}", true, nil
 	for i, err := range []error{
 		r.SetChannel(ctx, stolen, false), r.SetChannel(ctx, local, false), r.SetRules(ctx, *lonely),
 	} {

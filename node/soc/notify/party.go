@@ -20,8 +20,8 @@ type party struct {
 }
 
 // addRound appends a round with those people who are not in a round yet.
-func (p *party) addRound(as string, people ...Recipient) {
-	r := Round{As: as}
+func (p *party) addRound(capacity string, people ...Recipient) {
+	r := Round{As: capacity}
 	for _, who := range people {
 		has := func(r Round) bool { return slices.Contains(r.People, who) }
 		if !has(r) && !slices.ContainsFunc(p.rounds, has) && len(r.People) < peopleMax {
@@ -37,7 +37,7 @@ func (p *party) addRound(as string, people ...Recipient) {
 type snapshot struct {
 	now             time.Time
 	people          *directory.View
-	watch           *duty.Watch
+	shift           *duty.Watch
 	members         func() map[string][]string
 	rules           *Rules
 	channels        []*Channel
@@ -58,7 +58,7 @@ func (s *snapshot) parties(a Address) (list []party) {
 	case a.Post != "":
 		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts,
 			[]string{duty.Backup, duty.Leader}) {
-			p.addRound(post, s.actingRecipients(s.people.Person(s.watch.Holder(post)))...)
+			p.addRound(post, s.actingRecipients(s.people.Person(s.shift.Holder(post)))...)
 		}
 	case s.people.Unit(a.Unit) != nil:
 		s.addUnitRounds(&p, s.people.Unit(a.Unit))
@@ -132,7 +132,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 	i := slices.IndexFunc(n.Rounds, func(r Round) bool { return r.At.IsZero() })
 	if i < 0 {
 		n.State = Unanswered
-		n.Next = time.Time{}
+		n.NextRoundAt = time.Time{}
 		return
 	}
 	r, sendAt := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)
@@ -145,7 +145,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 		case c.IsPerRecipient():
 			for _, who := range r.People {
 				d.Person = who.Person
-				if canReach(c, s.people.Person(who.Person)) || n.Only != "" {
+				if canReach(c, s.people.Person(who.Person)) || n.TestChannel != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
@@ -157,7 +157,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 		if n.Urgent {
 			wait = s.rules.Wait
 		}
-		n.Next = sendAt.Add(time.Duration(wait) * time.Minute)
+		n.NextRoundAt = sendAt.Add(time.Duration(wait) * time.Minute)
 	}
 }
 

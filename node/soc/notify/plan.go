@@ -23,7 +23,7 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 			}
 		}
 		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || hasEnabledChannel(ways, channels) {
-			r.Ways[kind] = ways
+			r.ChannelKinds[kind] = ways
 		}
 	}
 	if p.QuietFrom != "" && p.QuietUntil != "" {

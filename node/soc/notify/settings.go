@@ -19,37 +19,37 @@ import (
 // Rules holds the notification settings of a site.
 type Rules struct {
 	docstore.Head
-	Ways       map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
-	QuietFrom  string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
-	QuietUntil string              `json:"quiet_until"`
+	ChannelKinds map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
+	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
+	QuietUntil   string              `json:"quiet_until"`
 	// Wait is the number of minutes to wait for the confirmation of an urgent notice before the next round starts.
 	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
 	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
 	// EscalateMinutes is the time that each lower tier of sites has to take a critical alert before this site is
 	// notified.
 	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
-	// Cap is the number of alerts of one level that are sent individually in ten minutes. The rest are combined into
+	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are combined into
 	// one message.
-	Cap      int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
-	Console  string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
-	Template Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
+	IndividualAlertsMax int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
+	Console             string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
+	Template            Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
 }
 
 const rulesID = "rules"
 
 func defaultRules() *Rules {
 	r := &Rules{
-		Ways:            map[string][]string{},
-		QuietFrom:       "22:00",
-		QuietUntil:      "07:00",
-		Wait:            2,
-		NonUrgentWait:   30,
-		EscalateMinutes: 10,
-		Cap:             5,
-		Template:        Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
+		ChannelKinds:        map[string][]string{},
+		QuietFrom:           "22:00",
+		QuietUntil:          "07:00",
+		Wait:                2,
+		NonUrgentWait:       30,
+		EscalateMinutes:     10,
+		IndividualAlertsMax: 5,
+		Template:            Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
 	}
 	for _, kind := range Kinds() {
-		r.Ways[kind] = gateway.Kinds()
+		r.ChannelKinds[kind] = gateway.Kinds()
 	}
 	return r
 }
@@ -69,9 +69,9 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	ways := map[string][]string{}
 	for _, kind := range Kinds() {
 		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool {
-			return !slices.Contains(r.Ways[kind], way)
+			return !slices.Contains(r.ChannelKinds[kind], way)
 		})
-		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.Ways[kind]) {
+		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.ChannelKinds[kind]) {
 			return docstore.Invalidf(
 				"messages of the kind %s need two delivery methods: the inbox, and at least one of %s", kind,
 				strings.Join(gateway.Kinds(), ", "))
@@ -79,7 +79,7 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	}
 	u, err := url.Parse(r.Console)
 	switch {
-	case len(r.Ways) != len(ways):
+	case len(r.ChannelKinds) != len(ways):
 		return docstore.Invalidf("the kinds of messages are %s", strings.Join(Kinds(), ", "))
 	case sinceMidnight(r.QuietFrom) < 0 || sinceMidnight(r.QuietUntil) < 0:
 		return docstore.Invalidf("quiet hours begin and end at a time like 22:00")
@@ -89,7 +89,7 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 		return docstore.Invalidf("the template must contain {title} in both languages")
 	}
 	r.ID = rulesID
-	r.Ways = ways
+	r.ChannelKinds = ways
 	r.Console = strings.TrimRight(r.Console, "/")
 	return n.cfg.Docs.Commit(ctx, "rules of notification", "saved", n.rules.Put(&r))
 }
@@ -118,11 +118,11 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 // uses reports whether the rules send m through c. A test message uses only the channel that it names, even a disabled
 // one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
-	ways, ok := r.Ways[m.Kind]
+	ways, ok := r.ChannelKinds[m.Kind]
 	if !ok {
-		ways = r.Ways[KindDuty]
+		ways = r.ChannelKinds[KindDuty]
 	}
-	return m.Only == c.ID || m.Only == "" && !c.Off && slices.Contains(ways, c.Kind)
+	return m.TestChannel == c.ID || m.TestChannel == "" && !c.Off && slices.Contains(ways, c.Kind)
 }
 
 // Channel is a named gateway. The name is its ID.
