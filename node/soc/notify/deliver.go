@@ -61,6 +61,7 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 		return !at.After(now)
 	}
 	for _, n := range notices {
+		// A Calling notice waits for a confirmation, and Next is when it escalates to its next round of people.
 		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
 			work.escalations = append(work.escalations, n.ID)
 		}
@@ -224,6 +225,7 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 	}
 	record := func(notice *Notice) bool {
 		for _, dd := range deliveries {
+			// Compare the creation time too, in case the notice was evicted and created again under the same ID.
 			if dd.notice.ID == notice.ID && dd.notice.At.Equal(notice.At) {
 				*dd.deliveryIn(notice) = dd.outcome(dd.deliveryIn(notice).State)
 			}

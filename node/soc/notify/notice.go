@@ -69,7 +69,8 @@ type Message struct {
 
 // States of a notice.
 const (
-	Notified    = "told" // no confirmation is required
+	Notified = "told" // no confirmation is required
+	// Calling means that the notice waits for a confirmation, and escalates round by round.
 	Calling     = "calling"
 	Confirmed   = "confirmed"
 	Unanswered  = "unanswered" // all rounds have timed out; it can still be confirmed

@@ -92,6 +92,7 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 
 // IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
 func (n *Notifier) IsDutyRoomReachable() bool {
+	// watch is the current duty shift, or nil if there is none.
 	watch, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
 	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)

@@ -56,6 +56,8 @@ func (s *snapshot) parties(a Address) (list []party) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
+		// Escalate from the addressed post to the duty officer, the plan's further posts, the backup and the leader on
+		// duty.
 		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts,
 			[]string{duty.Backup, duty.Leader}) {
 			p.addRound(post, s.actingRecipients(s.people.Person(s.shift.Holder(post)))...)
@@ -65,6 +67,8 @@ func (s *snapshot) parties(a Address) (list []party) {
 	case a.Unit != "" && len(s.people.Units) == 0: // without units, account groups act as units
 		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
 	case who != nil:
+		// Acting returns the person, or their deputy while they are away. If neither is available, the person is
+		// notified anyway.
 		p.addRound("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
 		p.addRound("deputy", s.actingRecipients(s.people.Person(who.Deputy))...)
 	case a.Account != "":
@@ -89,6 +93,7 @@ func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	for _, who := range first {
 		deputies = append(deputies, s.people.Person(who.Deputy))
 	}
+	// Add the members of the unit's account group whom the directory does not assign to a unit.
 	if u.Group != "" {
 		for _, name := range s.members()[u.Group] {
 			if who := s.people.ByAccount(name); who == nil || who.Unit == "" {

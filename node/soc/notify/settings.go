@@ -23,13 +23,14 @@ type Rules struct {
 	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
 	QuietUntil   string              `json:"quiet_until"`
 	// Wait is the number of minutes to wait for the confirmation of an urgent notice before the next round starts.
+	// NonUrgentWait is the same for other notices.
 	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
 	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
 	// EscalateMinutes is the time that each lower tier of sites has to take a critical alert before this site is
 	// notified.
 	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
-	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are combined into
-	// one message.
+	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
+	// combined into one message.
 	IndividualAlertsMax int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
 	Console             string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
 	Template            Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
@@ -109,6 +110,8 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	end := sinceMidnight(r.QuietUntil)
 	quietLength, untilEnd := (end-sinceMidnight(r.QuietFrom)+day)%day,
 		(end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
+	// Both durations wrap around midnight. It is quiet now only if the end of the quiet hours is nearer than their
+	// length.
 	if m.Urgent || untilEnd == 0 || untilEnd > quietLength {
 		return now
 	}
