@@ -190,6 +190,7 @@ func (g *Gateway) compose(msg Message) []byte {
 		b.WriteString(header[0] + ": " + header[1] + "\r\n")
 	}
 	b.WriteString("\r\n")
+	// Convert all line endings to CRLF, and write the text as lines of base64.
 	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n",
 		"\r\n").Replace(msg.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")

@@ -89,6 +89,7 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(msg.ID),
 			"{secret}", escape(g.Secret)).Replace(template)
 	}
+	// The template's first character selects the encoding: XML, JSON, or else a form.
 	body := strings.TrimSpace(g.Body)
 	mediaType := "application/x-www-form-urlencoded"
 	escape := url.QueryEscape
