@@ -93,7 +93,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		After:       c.localize("event", derived.After),
 		Period:      derived.Period,
 		Start:       derived.Start,
-		Due:         derived.Due.Ends(),
+		Due:         derived.Due.LastInstant(),
 		Optional:    derived.May,
 		Past:        derived.Done() && !derived.Ended.IsZero(),
 		Provisional: derived.Provisional(),
@@ -133,7 +133,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 }
 
 func (c *caseState) after(t time.Time, s plan.Span) time.Time {
-	return c.calendar.After(t.In(c.plan.Zone), s).Ends()
+	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
 }
 
 // evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's

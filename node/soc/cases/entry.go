@@ -163,7 +163,7 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 	switch key {
 	case "until", "at":
 		due, ok := parseDueTime(v, p.Zone)
-		if due.Dated {
+		if due.WholeDay {
 			return v, ok
 		}
 		return due.At.Format(minuteLayout), ok

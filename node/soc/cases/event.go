@@ -210,7 +210,7 @@ const minuteLayout = "2006-01-02 15:04"
 func parseDueTime(text string, zone *time.Location) (plan.Due, bool) {
 	for _, layout := range []string{time.DateOnly, minuteLayout, time.RFC3339} {
 		if t, err := time.ParseInLocation(layout, text, zone); err == nil && isPlausibleTime(t) {
-			return plan.Due{At: t.In(zone), Dated: layout == time.DateOnly}, true
+			return plan.Due{At: t.In(zone), WholeDay: layout == time.DateOnly}, true
 		}
 	}
 	return plan.Due{}, false

@@ -278,8 +278,8 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 // given text.
 func (c *caseState) approvals(
 	f *plan.Form, site identity.Site, text map[string]string,
-) (steps []plan.Sign, taken []*event) {
-	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
+) (steps []plan.ApprovalStep, taken []*event) {
+	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.ApprovalStep) bool {
 		// Drop the steps of roles at other sites, and the notice approver's step if this text needs none.
 		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})

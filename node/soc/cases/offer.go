@@ -216,7 +216,7 @@ func (c *caseState) signatureEvent(approval *event) *event {
 }
 
 // showStep returns the view of a chain's step. e is the event that took the step, or nil.
-func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
+func (c *caseState) showStep(who Caller, s plan.ApprovalStep, e *event) Step {
 	out := Step{What: Word(s.Event), Role: c.officeName(s.Who)}
 	if e == nil {
 		return out
@@ -236,14 +236,14 @@ func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
 }
 
 func (c *caseState) stepOf(who Caller, e *event) Step {
-	return c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
+	return c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
 }
 
 // chain is an approval chain of the plan, with the events that have taken its steps.
 type chain struct {
 	*plan.Chain
 	subject Word
-	steps   []plan.Sign
+	steps   []plan.ApprovalStep
 	taken   []*event
 	attrs   map[string]string
 }

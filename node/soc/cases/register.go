@@ -305,7 +305,7 @@ func (c *caseState) firstVersion(e *event) *event {
 func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
 		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
-			if _, due := c.deadline(d, e); done.At.After(due.Ends()) {
+			if _, due := c.deadline(d, e); done.At.After(due.LastInstant()) {
 				return true
 			}
 		}

@@ -99,7 +99,7 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 	}
 	// r.Settled names the field that marks a record as finished. A finished record does not expire.
 	if due := c.expiry(r, e); !due.At.IsZero() && e.Fields[r.Settled] == "" {
-		out.Expired = c.now.After(due.Ends())
+		out.Expired = c.now.After(due.LastInstant())
 	}
 	for _, d := range r.Deadlines {
 		// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.

@@ -74,7 +74,7 @@ func (c *caseState) signers(what string) (roles []string) {
 	if isAnnouncement(what) {
 		what = warningIssued
 	}
-	add := func(steps []plan.Sign) {
+	add := func(steps []plan.ApprovalStep) {
 		for _, s := range steps {
 			if s.Event.EN == what {
 				roles = append(roles, s.Who)

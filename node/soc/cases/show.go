@@ -329,7 +329,7 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
 		})
 		// A plan.ApprovalStep is one approval step; here it is the approval of the text for the public.
-		step := c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
+		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}

@@ -47,7 +47,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 	}
 	for _, e := range c.all(TaskAdded) {
 		due, _ := parseDueTime(e.Attrs["until"], c.plan.Zone)
-		add(Task{ID: e.id(), Description: Word{e.Text, e.Text}, Owner: e.Attrs["owner"], Due: due.Ends()}, e.Attrs["needs"])
+		add(Task{ID: e.id(), Description: Word{e.Text, e.Text}, Owner: e.Attrs["owner"], Due: due.LastInstant()}, e.Attrs["needs"])
 	}
 	completions := map[string]*event{}
 	for _, e := range c.all(TaskDone, TaskReopened, plan.StepDone) {

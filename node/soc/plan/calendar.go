@@ -80,17 +80,17 @@ func (c *Calendar) Covers(day time.Time) bool { return c != nil && day.Format(da
 
 // Due is a deadline.
 type Due struct {
-	At    time.Time // the exact time, or the start of the day
-	Dated bool      // due at the end of that day
-	Word  string    // a term such as "at once", if the plan gives no number
+	At       time.Time // the exact time, or the start of the day
+	WholeDay bool      // due at the end of that day
+	Word     string    // a term such as "at once", if the plan gives no number
 }
 
-// Ends returns the last instant before the deadline is missed, or zero if there is no fixed time.
-func (d Due) Ends() time.Time {
+// LastInstant returns the last instant before the deadline is missed, or zero if there is no fixed time.
+func (d Due) LastInstant() time.Time {
 	if d.Word != "" || d.At.IsZero() {
 		return time.Time{}
 	}
-	if d.Dated {
+	if d.WholeDay {
 		return d.At.AddDate(0, 0, 1).Add(-time.Nanosecond)
 	}
 	return d.At
@@ -112,7 +112,7 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 	case Hours:
 		return Due{At: start.Add(time.Duration(s.N) * time.Hour)}
 	case Days:
-		return Due{At: day.AddDate(0, 0, s.N), Dated: true}
+		return Due{At: day.AddDate(0, 0, s.N), WholeDay: true}
 	case Workdays:
 		for left := s.N; left > 0; {
 			day = day.AddDate(0, 0, 1)
@@ -120,11 +120,11 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 				left--
 			}
 		}
-		return Due{At: day, Dated: true}
+		return Due{At: day, WholeDay: true}
 	case Months:
-		return Due{At: addMonths(day, s.N), Dated: true}
+		return Due{At: addMonths(day, s.N), WholeDay: true}
 	case Years:
-		return Due{At: addMonths(day, 12*s.N), Dated: true}
+		return Due{At: addMonths(day, 12*s.N), WholeDay: true}
 	}
 	return Due{Word: s.Word}
 }

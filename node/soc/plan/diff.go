@@ -31,8 +31,8 @@ func Diff(old, changed *Plan) []Change {
 	newValues := b.values()
 	var all []Change
 	for _, l := range a {
-		if now := newValues[l.where]; now != l.value {
-			all = append(all, Change{l.where, l.value, now})
+		if newValue := newValues[l.where]; newValue != l.value {
+			all = append(all, Change{l.where, l.value, newValue})
 		}
 	}
 	for _, l := range b {
@@ -128,21 +128,21 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 			}
 		}
 	}
-	for _, t := range parent.Clocks {
+	for _, parentClock := range parent.Clocks {
 		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool {
-			return t.ID == prefix || strings.HasPrefix(t.ID, prefix+".")
+			return parentClock.ID == prefix || strings.HasPrefix(parentClock.ID, prefix+".")
 		}) {
 			continue
 		}
-		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == t.ID })
+		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == parentClock.ID })
 		switch {
 		case i < 0:
 			problems = append(problems, p.root.get("id").problem(
-				"the clock %s of %s is missing; its time may be shorter, but it must be there", t.ID, parent.ID))
-		case p.Clocks[i].Within.longerThan(t.Within):
+				"the clock %s of %s is missing; its time may be shorter, but it must be there", parentClock.ID, parent.ID))
+		case p.Clocks[i].Within.longerThan(parentClock.Within):
 			problems = append(problems,
-				p.Clocks[i].at.problem("%s allows %s; %s allows only %s", t.ID, p.Clocks[i].Within, parent.ID,
-					t.Within))
+				p.Clocks[i].at.problem("%s allows %s; %s allows only %s", parentClock.ID, p.Clocks[i].Within, parent.ID,
+					parentClock.Within))
 		}
 	}
 	if len(problems) == 0 {

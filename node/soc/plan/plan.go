@@ -213,13 +213,13 @@ type Chain struct {
 	Event   string
 	Levels  []Level
 	If      []Cond
-	Steps   []Sign
-	Then    []Sign // events allowed once all steps are signed
+	Steps   []ApprovalStep
+	Then    []ApprovalStep // events allowed once all steps are signed
 	Source
 }
 
-// Sign is one step of an approval chain: an event, and the role that performs it.
-type Sign struct {
+// ApprovalStep is one step of an approval chain: an event, and the role that performs it.
+type ApprovalStep struct {
 	Event Word
 	Who   string
 }
@@ -270,7 +270,7 @@ type Form struct {
 	Word
 	For     []Pattern
 	Fields  []FormItem
-	Approve []Sign // approvals needed before it leaves the site, in order
+	Approve []ApprovalStep // approvals needed before it leaves the site, in order
 	Source
 }
 

@@ -148,7 +148,7 @@ func TestDaysAreCountedAsTheTextSays(t *testing.T) {
 			t.Fatalf("%s is no span", span)
 		}
 		d := c.After(at, s)
-		if got := d.At.Format("2006-01-02 15:04"); got != want || d.Dated != strings.HasSuffix(want, "00:00") {
+		if got := d.At.Format("2006-01-02 15:04"); got != want || d.WholeDay != strings.HasSuffix(want, "00:00") {
 			t.Errorf("%s and %s is %s, expected %s", start, span, got, want)
 		}
 	}

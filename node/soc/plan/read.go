@@ -266,11 +266,11 @@ func (r *reader) roles(n *node) {
 func (r *reader) roleList(n *node) []string {
 	var all []string
 	for _, i := range n.items() {
-		name, ok := r.plan.Role(r.text(i))
+		role, ok := r.plan.Role(r.text(i))
 		if !ok {
 			r.addProblem(i, "%s is no role of this plan; name it under roles", i.text)
 		}
-		all = append(all, name.EN)
+		all = append(all, role.EN)
 	}
 	return all
 }

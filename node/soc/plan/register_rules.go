@@ -148,9 +148,9 @@ func (r *rulesReader) fields(n *node) (all []string) {
 }
 
 // typedField reads the name of a field that must be a column of the given kind.
-func (r *rulesReader) typedField(n *node, kind, word string) string {
+func (r *rulesReader) typedField(n *node, kind, kindName string) string {
 	if r.rules.Column(n.text).Kind != kind {
-		r.addProblem(n, "%s must stand under columns as %s", n.text, word)
+		r.addProblem(n, "%s must stand under columns as %s", n.text, kindName)
 	}
 	return r.field(n)
 }

@@ -64,13 +64,13 @@ func (r *reader) flow(n *node) {
 }
 
 // chainSteps reads the steps of an approval chain, each an event and a role.
-func (r *reader) chainSteps(n *node) []Sign {
-	var all []Sign
+func (r *reader) chainSteps(n *node) []ApprovalStep {
+	var all []ApprovalStep
 	for _, i := range n.items() {
 		for _, m := range i.keys {
 			event := r.event(m.key)
 			for _, who := range r.roleList(m.value) {
-				all = append(all, Sign{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
+				all = append(all, ApprovalStep{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
 			}
 		}
 	}
@@ -247,15 +247,15 @@ func (r *reader) forms(n *node) {
 
 // approvals reads the approval steps of a form. The first step may name the drafter, which needs no role and no
 // signature.
-func (r *reader) approvals(n *node) []Sign {
-	var all []Sign
+func (r *reader) approvals(n *node) []ApprovalStep {
+	var all []ApprovalStep
 	for i, item := range n.items() {
 		for _, m := range item.keys {
 			if _, ok := r.plan.Role(m.value.text); !ok && i == 0 {
 				continue
 			}
 			for _, who := range r.roleList(m.value) {
-				all = append(all, Sign{r.word("approval", m.key), who})
+				all = append(all, ApprovalStep{r.word("approval", m.key), who})
 			}
 		}
 	}

@@ -87,7 +87,7 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 		if j == 0 && slices.ContainsFunc(positionsOf(c, e.What), func(p chainPosition) bool { return p.step > step }) {
 			return true
 		}
-		if slices.ContainsFunc(c.Then, func(sign plan.Sign) bool { return sign.Event.EN == e.What }) {
+		if slices.ContainsFunc(c.Then, func(sign plan.ApprovalStep) bool { return sign.Event.EN == e.What }) {
 			return false
 		}
 	}
@@ -120,7 +120,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 			}
 		}
 		return newRefusal(WrongRole, c.Clause,
-			ev.describeStep(plan.Sign{Event: plan.Word{EN: e.What}, Who: needs.role})), nil
+			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.What}, Who: needs.role})), nil
 	}
 	for n, s := range c.Steps[:positions[at].step] {
 		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
@@ -135,7 +135,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 }
 
 // describeStep returns the role and action of a step for display, as "中文 | English".
-func (ev *evaluator) describeStep(s plan.Sign) string {
+func (ev *evaluator) describeStep(s plan.ApprovalStep) string {
 	return ev.ChineseName("role", s.Who) + ev.ChineseName("event", s.Event.EN) + " | " + s.Who + " " + Verb(s.Event.EN)
 }
 

@@ -39,7 +39,7 @@ func (c *Clock) Done() bool { return len(c.Open) == 0 }
 
 // Late reports whether the obligation is still open after its deadline.
 func (c *Clock) Late(now time.Time) bool {
-	end := c.Due.Ends()
+	end := c.Due.LastInstant()
 	return !c.Done() && !c.May && !c.Paused && !end.IsZero() && now.After(end)
 }
 
@@ -168,7 +168,7 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 	for i := r.start; i <= r.end; i++ {
 		e := &ev.events[i]
 		until, err := parseTime(e.Attrs["until"], zone)
-		due := plan.Due{At: until, Dated: len(e.Attrs["until"]) == len("2006-01-02")}
+		due := plan.Due{At: until, WholeDay: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
 		case err == nil && ev.matchesAny(r.rule.SetBy, i):
 			r.Start = e.At
@@ -197,7 +197,7 @@ func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Tim
 	if d.Word != "" {
 		return d
 	}
-	if !d.Dated {
+	if !d.WholeDay {
 		d.At = d.At.Add(until.Sub(from))
 		return d
 	}

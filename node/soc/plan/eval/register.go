@@ -126,7 +126,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		if i, ok := recordByPeriod[run.Period]; ok {
 			run.met = []int{i}
 			run.Met = ev.events[i].At
-		} else if r.During == "" && run.Due.Ends().Before(ev.since) {
+		} else if r.During == "" && run.Due.LastInstant().Before(ev.since) {
 			// This period is waived. Include the next one, so that a new site sees when its first record is due.
 			if next := nextPeriod(r.Each, day); next.After(last) {
 				last = next
@@ -182,7 +182,7 @@ func nextPeriod(each plan.Period, day time.Time) time.Time {
 
 // periodDue returns the deadline for the record of the period that starts on day.
 func periodDue(r *plan.RecordList, day time.Time) plan.Due {
-	d := plan.Due{At: day, Dated: true}
+	d := plan.Due{At: day, WholeDay: true}
 	switch r.Each {
 	case plan.EachMonth:
 		n, err := strconv.Atoi(r.Before)

@@ -108,7 +108,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 			continue
 		}
 		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
-		if end := r.Due.Ends(); len(r.EscalateTo) > 0 {
+		if end := r.Due.LastInstant(); len(r.EscalateTo) > 0 {
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
 			}
@@ -126,7 +126,7 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
 	}
-	for _, t := range []time.Time{c.Due.Ends(), c.Remind.At} {
+	for _, t := range []time.Time{c.Due.LastInstant(), c.Remind.At} {
 		if t.After(now) && (v.NextChange.IsZero() || t.Before(v.NextChange)) {
 			v.NextChange = t
 		}
@@ -141,11 +141,11 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		}
 		e := &ev.events[i]
 		verdict := Verdict{Clock: r.ID}
-		if end := r.Due.Ends(); !end.IsZero() {
+		if end := r.Due.LastInstant(); !end.IsZero() {
 			verdict.By = e.At.Sub(end)
 			verdict.Unclear = e.Error > 0 && verdict.By.Abs() <= e.Error
 			verdict.Late = verdict.By > 0 && !verdict.Unclear
-			if verdict.Late && r.Due.Dated {
+			if verdict.Late && r.Due.WholeDay {
 				verdict.Days = int(plan.Midnight(e.At).Sub(r.Due.At).Hours()) / 24
 			}
 		}

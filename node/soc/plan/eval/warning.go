@@ -102,7 +102,7 @@ func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 	}
 	if e.By != "" && !slices.ContainsFunc(positions, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
 		return newRefusal(reason, c.Clause,
-			ev.describeStep(plan.Sign{Event: plan.Word{EN: what}, Who: positions[0].role})), nil
+			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: what}, Who: positions[0].role})), nil
 	}
 	for _, s := range c.Steps[:positions[0].step] {
 		if s.Event.EN == warningProposed && !ev.wasProposed(i) {

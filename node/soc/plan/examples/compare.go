@@ -139,7 +139,7 @@ func sameTime(want string, have plan.Due) bool {
 	case len(want) == len("2006-01-02"):
 		return plan.Midnight(have.At).Equal(t)
 	}
-	return have.At.Equal(t) && !have.Dated
+	return have.At.Equal(t) && !have.WholeDay
 }
 
 // describeSimilar lists the plan's clocks of the same kind, for a failure message.

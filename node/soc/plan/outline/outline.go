@@ -89,7 +89,7 @@ func Of(p *plan.Plan) *Outline {
 	}
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
-		if i := slices.IndexFunc(steps, func(s plan.Sign) bool { return s.Event.EN == c.Event }); i >= 0 {
+		if i := slices.IndexFunc(steps, func(s plan.ApprovalStep) bool { return s.Event.EN == c.Event }); i >= 0 {
 			o.addCell(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{
 				Text:   localize(p, "role", steps[i].Who),
 				Clause: c.Clause,

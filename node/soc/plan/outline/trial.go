@@ -65,12 +65,12 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 			})
 	})
 	for _, x := range v.Clocks {
-		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON
+		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON
 			continue
 		}
 		t.Clocks = append(t.Clocks, Obligation{
 			dutyText(p, x.What, x.Via), localize(p, "role", x.From),
-			localize(p, "role", x.To...), x.Due.Ends(), localize(p, "due", x.Due.Word),
+			localize(p, "role", x.To...), x.Due.LastInstant(), localize(p, "due", x.Due.Word),
 		})
 	}
 	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })

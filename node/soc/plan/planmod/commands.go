@@ -325,7 +325,7 @@ func dueText(p *plan.Plan, d plan.Due) string {
 	switch {
 	case d.Word != "":
 		return p.ChineseName("due", d.Word)
-	case d.Dated:
+	case d.WholeDay:
 		return d.At.Format("2006-01-02")
 	}
 	return d.At.Format("2006-01-02 15:04")
