@@ -24,6 +24,8 @@ func (r *reader) check() {
 			r.addProblem(s.at, "%s rests on no text: give its clause, or say product: and why it is there", what)
 		}
 	}
+	// Every rule must cite a clause or a product decision. Clocks are deadline rules, Linkage holds device actions,
+	// Gates are preconditions on events, and Chains are approval chains.
 	for _, c := range p.Clocks {
 		requireUniqueID(c.Source, c.ID)
 		requireSource(c.Source, "the clock "+c.ID)
@@ -71,6 +73,8 @@ func (r *reader) checkTables() {
 	if len(domains) == 0 || combinations > maxCombinations {
 		return
 	}
+	// used holds the rows that have decided, by their syntax node. gap describes the first combination that gets no
+	// level.
 	used := map[*node]bool{}
 	gap := ""
 	given := map[string]string{}

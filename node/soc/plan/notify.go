@@ -13,7 +13,8 @@ type Notify struct {
 	Ring                  time.Duration // how long an urgent call waits for a confirmation
 	Then                  []string      // the posts that are called next, in this order
 	QuietFrom, QuietUntil string        // such as 22:00
-	ClocksBreakQuiet      bool
+	// ClocksBreakQuiet lets notifications about deadlines through during the quiet hours.
+	ClocksBreakQuiet bool
 	// roles in charge of an incident: Emergency during a response, Standing at other times
 	Standing, Emergency []string
 
@@ -139,6 +140,7 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		{"ticket", func(n *node) { rule.Ticket = r.duration(n) }},
 	}...))
 	r.requireKeys(n, "a rule of notify", "for")
+	// The keys severity and ticket apply only to alerts, left applies only to deadlines, and ticket requires severity.
 	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert ||
 		rule.Left != "" && rule.For != ForClock ||
 		rule.Ticket != 0 && rule.Severities == nil {

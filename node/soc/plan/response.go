@@ -34,7 +34,8 @@ type Act struct {
 	// Do is Block or Isolate.
 	Do string
 	// Whom selects the address: Attacker or Target.
-	Whom    string
+	Whom string
+	// For is how long the action lasts.
 	For     time.Duration
 	Until   int      // number of the later step that ends it
 	On      []string // devices; empty means all capable ones
@@ -80,6 +81,7 @@ func (r *reader) responseRules(n *node) {
 			{"by_hand", func(n *node) { a.ByHand = r.boolean(n) }},
 			{"logs", func(n *node) { a.Logs = r.choice(n, Word{"信任", TrustLogs}, Word{"确认", ConfirmLogs}) }},
 		}...))
+		// A rule needs an ID, and exactly one of by_hand and alert.
 		if a.ID == "" || a.ByHand == (a.Alert != nil) {
 			r.addProblem(rule, "a rule of linkage wants its id, and either alert or by_hand")
 		}
@@ -100,6 +102,7 @@ func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 
 // act reads the keys that all actions share into a. more holds the handlers for the caller's own keys.
 func (r *reader) act(rule *node, a *Act, more []handler) {
+	// By default, an action applies to at most 30 addresses per hour.
 	a.Most = 30
 	r.readMap(rule, "an act", append(more, []handler{
 		{"do", func(n *node) {
@@ -134,6 +137,7 @@ func (r *reader) alerts(n *node) *Alerts {
 	return a
 }
 
+// choice reads one of words, written in Chinese or English, and returns its English name.
 func (r *reader) choice(n *node, words ...Word) string {
 	var names []string
 	for _, w := range words {

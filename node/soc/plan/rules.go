@@ -147,6 +147,7 @@ func (r *reader) facts(n *node) {
 	for _, m := range n.keys {
 		f := Fact{Word: r.word(chapterFact, m.key), Kind: FactChoice}
 		switch {
+		// 是否 declares a yes-or-no fact, 数 a number, and a list gives the choices.
 		case m.value.isScalar && m.value.text == "是否":
 			f.Kind = FactBool
 		case m.value.isScalar && m.value.text == "数":
@@ -236,6 +237,7 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 	return all
 }
 
+// clocks reads a list of deadline rules.
 func (r *reader) clocks(n *node) []Clock {
 	var all []Clock
 	for _, rule := range expandRows(n) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 )
 
+// gates reads the preconditions on events.
 func (r *reader) gates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
@@ -25,6 +26,7 @@ func (r *reader) gates(n *node) {
 			{"reason", func(n *node) { g.Reason = r.boolean(n) }},
 			{"say", func(n *node) { g.Say = r.word("say", n) }},
 		}...))
+		// A gate needs the events that it applies to, and at least one requirement.
 		if g.For == nil || g.Needs == nil && g.NeedsAny == nil && g.By == nil && !g.Reason {
 			r.addProblem(rule, "a gate wants for, and what it waits for: needs, needs_any, by or reason")
 		}
@@ -51,6 +53,7 @@ func (r *reader) needs(n *node) []Need {
 	return all
 }
 
+// flow reads the states of the case workflow.
 func (r *reader) flow(n *node) {
 	for _, i := range n.items() {
 		var s State
@@ -77,6 +80,7 @@ func (r *reader) chainSteps(n *node) []ApprovalStep {
 	return all
 }
 
+// chains reads the approval chains.
 func (r *reader) chains(n *node) {
 	for _, rule := range expandRows(n) {
 		var c Chain
@@ -262,6 +266,7 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 	return all
 }
 
+// registers reads the lists of records that a site must keep, with their deadlines.
 func (r *reader) registers(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList
