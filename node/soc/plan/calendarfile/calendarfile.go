@@ -24,8 +24,8 @@ import (
 const maxRows = 20_000
 
 const (
-	off  = "off"
-	work = "work"
+	kindOff  = "off"
+	kindWork = "work"
 )
 
 // Format returns the list file format for holiday calendars.
@@ -45,7 +45,7 @@ func Format() listfile.Format {
 			{
 				Name:    "day",
 				ZH:      "安排",
-				Example: off,
+				Example: kindOff,
 				Aliases: []string{
 					"类型", "日期类型", "类别", "状态", "性质", "休/班", "班/休",
 					"放假/上班", "上班/放假", "上班/休息", "休息/上班", "工作安排", "type", "status",
@@ -79,7 +79,7 @@ func Format() listfile.Format {
 }
 
 // day is one calendar entry. kind is off or work, and place is its position in the input, for error messages.
-type day struct{ kind, occasion, place string }
+type day struct{ kind, occasion, position string }
 
 type calendar struct {
 	*listfile.Reading
@@ -97,11 +97,11 @@ func convert(r *listfile.Reading) []byte {
 		c.year = 0
 		// a first row that begins with a date is no header, even if it contains 节假日
 		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) {
-			c.lines(s.Text)
+			c.readLines(s.Text)
 		} else if t, text := r.Table(s); t != nil {
-			c.table(t)
+			c.readTable(t)
 		} else {
-			c.lines(text)
+			c.readLines(text)
 		}
 	}
 	var body []byte
@@ -111,9 +111,9 @@ func convert(r *listfile.Reading) []byte {
 	return body
 }
 
-// table reads the rows of a table with headings. It reports an error for a skipped row that looks like a calendar
+// readTable reads the rows of a table with headings. It reports an error for a skipped row that looks like a calendar
 // entry.
-func (c *calendar) table(t *table.Table) {
+func (c *calendar) readTable(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
 		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) &&
 			slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
@@ -154,10 +154,10 @@ func (c *calendar) table(t *table.Table) {
 			c.add(day{kind, occasion, place}, date, cell("weekday"), year)
 		}
 		if !listfile.Blank(daysOff) {
-			c.add(day{off, occasion, place}, daysOff, "", year)
+			c.add(day{kindOff, occasion, place}, daysOff, "", year)
 		}
 		if !listfile.Blank(daysWorked) {
-			c.add(day{work, occasion, place}, daysWorked, "", year)
+			c.add(day{kindWork, occasion, place}, daysWorked, "", year)
 		}
 	}
 }
@@ -179,12 +179,12 @@ func titleYear(t *table.Table, sheet string) (year int) {
 func kindOf(word string) string {
 	word = strings.ToLower(strings.ReplaceAll(word, " ", ""))
 	switch word {
-	case off, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日",
+	case kindOff, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日",
 		"放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
-		return off
-	case work, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)",
+		return kindOff
+	case kindWork, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)",
 		"调休(上班)", "正常上班":
-		return work
+		return kindWork
 	}
 	return ""
 }
@@ -196,7 +196,7 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := kindOf(word); kind != "" {
 		return kind, nil
 	}
-	for _, column := range []struct{ field, yes, no string }{{"is_off", off, work}, {"is_worked", work, off}} {
+	for _, column := range []struct{ field, yes, no string }{{"is_off", kindOff, kindWork}, {"is_worked", kindWork, kindOff}} {
 		switch strings.ToLower(listfile.Cell(row, column.field)) {
 		case "是", "yes", "y", "true", "1", "√":
 			return column.yes, nil
@@ -211,7 +211,7 @@ func kindOfRow(row table.Row) (string, error) {
 		return kind, nil
 	}
 	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column
-		return off, nil
+		return kindOff, nil
 	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")
 }
@@ -221,8 +221,8 @@ var (
 	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
 )
 
-// lines reads rows without headings: the dates, then in any order a weekday, off or work, and the occasion.
-func (c *calendar) lines(text []byte) {
+// readLines reads rows without headings: the dates, then in any order a weekday, off or work, and the occasion.
+func (c *calendar) readLines(text []byte) {
 	for number, line := range listfile.Lines(text) {
 		place := listfile.Line(number)
 		line = document.Fold(strings.ReplaceAll(line, "\t", ","))
@@ -236,7 +236,7 @@ func (c *calendar) lines(text []byte) {
 			continue
 		}
 		var dates, words []string
-		d, weekday := day{place: place}, ""
+		d, weekday := day{position: place}, ""
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
 			_, isWeekday := parseWeekday(word)
 			switch kind := kindOf(word); {
@@ -271,19 +271,19 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 		err = checkWeekday(dates[0], weekday)
 	}
 	if err != nil {
-		c.AddError(d.place, "%v", err)
+		c.AddError(d.position, "%v", err)
 		return
 	}
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
 	for _, date := range dates {
 		switch other, known := c.days[date]; {
 		case known && other.kind != d.kind:
-			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
-				other.place)
+			c.AddError(d.position, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
+				other.position)
 		case known:
-			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
+			c.Skip(d.position, "%s stands in %s already", date.Format(time.DateOnly), other.position)
 		case c.CountEntry() > maxRows:
-			c.AddError(d.place, "a calendar has at most %d days", maxRows)
+			c.AddError(d.position, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d
 		}
