@@ -67,6 +67,7 @@ func Format() listfile.Format {
 			{Name: "is_off", ZH: "是否放假", Aliases: []string{"是否休息", "是否节假日", "是否休息日", "isOffDay", "is_holiday"}},
 			{Name: "is_worked", ZH: "是否上班", Aliases: []string{"是否工作日", "is_workday"}},
 		},
+		// A file is canonical if plan.ReadCalendar accepts it without conversion.
 		Canonical: func(text []byte) bool {
 			if bytes.Count(text, []byte("\n")) > maxRows+1 {
 				return false
@@ -78,7 +79,7 @@ func Format() listfile.Format {
 	}
 }
 
-// day is one calendar entry. kind is off or work, and place is its position in the input, for error messages.
+// day is one calendar entry. kind is kindOff or kindWork, and position locates it in the input, for error messages.
 type day struct{ kind, occasion, position string }
 
 type calendar struct {
@@ -221,7 +222,7 @@ var (
 	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
 )
 
-// readLines reads rows without headings: the dates, then in any order a weekday, off or work, and the occasion.
+// readLines reads rows without headings: the dates, then in any order a weekday, "off" or "work", and the occasion.
 func (c *calendar) readLines(text []byte) {
 	for number, line := range listfile.Lines(text) {
 		place := listfile.Line(number)
@@ -230,6 +231,7 @@ func (c *calendar) readLines(text []byte) {
 			continue
 		}
 		c.CountRow()
+		// A line without a date before the first entry is a title, which may name the year.
 		if !hasDate.MatchString(line) && len(c.days) == 0 {
 			c.year = cmp.Or(yearIn(line), c.year)
 			c.Skip(place, "%.40q has no date", line)
@@ -244,6 +246,7 @@ func (c *calendar) readLines(text []byte) {
 				c.AddError(place, "it says both off and work: write one of them a line")
 			case kind != "":
 				d.kind = kind
+			// A date begins with a digit and comes before "off" or "work". A range mark belongs to the dates too.
 			case word[0] >= '0' && word[0] <= '9' && d.kind == "" || rangeMark.FindString(word) == word:
 				dates = append(dates, word)
 			case isWeekday:
