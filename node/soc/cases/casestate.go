@@ -136,7 +136,7 @@ func (c *caseState) replay() {
 	// one that a user chose.
 	c.evalCase = eval.Case{
 		Facts:  map[string]string{},
-		Events: []eval.Event{{What: opened, At: c.Opened.In(c.plan.Zone)}},
+		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
 	}
 	maps.Copy(c.evalCase.Facts, c.Facts)
 	until := c.now
@@ -231,7 +231,7 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 		ID:     e.id(),
 		Number: uint64(len(c.evalCase.Events)),
 		At:     e.At.In(c.plan.Zone),
-		What:   e.What,
+		Kind:   e.What,
 		By:     e.By,
 		To:     e.To,
 		Attrs:  e.Attrs,
@@ -239,7 +239,7 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
 		out.By = cmp.Or(e.Attrs["unit"], e.By)
 		if len(r.Done) > 0 {
-			out.What = r.Done[0].Event
+			out.Kind = r.Done[0].Event
 		}
 	}
 	return out

@@ -86,7 +86,7 @@ func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 func (c *caseState) newClock(derived eval.Clock) clock {
 	k := clock{derived: derived, Clock: Clock{
 		ID:          derived.ID,
-		What:        Word(derived.What),
+		What:        Word(derived.Obligation),
 		From:        c.officeName(derived.From),
 		To:          c.officeNames(derived.To),
 		Via:         c.localize("via", derived.Via),
@@ -94,7 +94,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		Period:      derived.Period,
 		Start:       derived.Start,
 		Due:         derived.Due.LastInstant(),
-		Optional:    derived.May,
+		Optional:    derived.Optional,
 		Past:        derived.Done() && !derived.Ended.IsZero(),
 		Provisional: derived.Provisional(),
 		Clause:      derived.Clause,
@@ -120,7 +120,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		// the next report is due, and the first has no verdict to preserve
 		k.State, k.Start = Running, latest(derived.Start, lastReport)
 	case derived.Done():
-		k.Done = derived.Met
+		k.Done = derived.MetAt
 		c.evaluateMet(&k.Clock, c.byID[derived.MetBy])
 	case derived.Paused:
 		k.State = Paused
@@ -174,15 +174,15 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 func (c *caseState) signatureClock(approval *event) clock {
 	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
 	derived := eval.Clock{
-		ID:    "signature." + approval.id(),
-		What:  plan.Word{ZH: "补签", EN: "signature"},
-		From:  approval.By,
-		After: approval.What,
-		Start: approval.At,
-		Due:   plan.Due{At: c.after(approval.At, within)},
-		Met:   c.signatureEvent(approval).time(),
+		ID:         "signature." + approval.id(),
+		Obligation: plan.Word{ZH: "补签", EN: "signature"},
+		From:       approval.By,
+		After:      approval.What,
+		Start:      approval.At,
+		Due:        plan.Due{At: c.after(approval.At, within)},
+		MetAt:      c.signatureEvent(approval).time(),
 	}
-	if derived.Met.IsZero() {
+	if derived.MetAt.IsZero() {
 		// One unnamed outstanding receiver keeps the clock open.
 		derived.Open = []string{""}
 	}
@@ -196,7 +196,7 @@ func (c *caseState) signatureClock(approval *event) clock {
 // the clock was met, and otherwise those still outstanding.
 func receiversOf(clock *eval.Clock) []string {
 	switch {
-	case clock.Any:
+	case clock.AnyRecipient:
 		return clock.To[:min(1, len(clock.To))]
 	case clock.Done() || len(clock.To) == 0:
 		return clock.To

@@ -326,13 +326,13 @@ func (c *caseState) recordClocks() (list []clock) {
 		}
 		add := func(suffix, name string, start time.Time, due plan.Due) {
 			k := c.newClock(eval.Clock{
-				ID:     "record." + e.id() + suffix,
-				What:   plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"},
-				Period: name,
-				Clause: r.Clause,
-				Start:  start,
-				Due:    due,
-				Remind: plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))},
+				ID:         "record." + e.id() + suffix,
+				Obligation: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"},
+				Period:     name,
+				Clause:     r.Clause,
+				Start:      start,
+				Due:        due,
+				Remind:     plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))},
 				// One unnamed outstanding receiver keeps the clock open.
 				Open: []string{""},
 			})

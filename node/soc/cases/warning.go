@@ -109,11 +109,11 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 	}
 	within := c.plan.Warning.Remind
 	k := c.newClock(eval.Clock{
-		ID:    confirmClock,
-		What:  plan.Word(c.localize("event", confirmed)),
-		After: a.What,
-		Start: a.At,
-		Due:   plan.Due{At: c.after(a.At, within)},
+		ID:         confirmClock,
+		Obligation: plan.Word(c.localize("event", confirmed)),
+		After:      a.What,
+		Start:      a.At,
+		Due:        plan.Due{At: c.after(a.At, within)},
 		// One unnamed outstanding receiver keeps the clock open.
 		Open: []string{""},
 	})

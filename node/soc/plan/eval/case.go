@@ -34,7 +34,7 @@ type Event struct {
 	Number      uint64 // sequence number at the origin
 	At          time.Time
 	Error       time.Duration // how far the origin's clock may have been off
-	What        string
+	Kind        string
 	By          string
 	To          []string
 	Attrs       map[string]string // further attributes: level, via, subject, step, until, reason, facts …
@@ -103,7 +103,7 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 func applyCorrections(events []Event) []Event {
 	all := slices.Clone(events)
 	for _, correction := range events {
-		if correction.What != corrected {
+		if correction.Kind != corrected {
 			continue
 		}
 		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
@@ -184,7 +184,7 @@ func (ev *evaluator) hasAnyRole(name string, roles []string) bool {
 func (ev *evaluator) matches(p plan.Pattern, i int) bool {
 	e := &ev.events[i]
 	// Any event that has a step number also counts as a StepDone event.
-	if e.What != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
+	if e.Kind != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
 		return false
 	}
 	return !slices.ContainsFunc(p.Where, func(c plan.Cond) bool { return !ev.satisfies(e, c, i) })

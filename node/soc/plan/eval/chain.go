@@ -14,7 +14,7 @@ func isSignature(event string) bool { return event != notified && event != filed
 func (ev *evaluator) subjectOf(i int) string {
 	e := &ev.events[i]
 	for _, c := range ev.Chains {
-		if c.Event == e.What && c.Event != "" {
+		if c.Event == e.Kind && c.Event != "" {
 			return c.Subject.EN
 		}
 	}
@@ -24,7 +24,7 @@ func (ev *evaluator) subjectOf(i int) string {
 // requestedLevel returns the level that applies to a subject at event i. During approval the case may have no level
 // yet, and the first signature supplies it.
 func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
-	for j := i; j >= 0 && ev.events[j].What != regraded; j-- {
+	for j := i; j >= 0 && ev.events[j].Kind != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
 			return l
 		}
@@ -49,8 +49,8 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 
 // chainPosition is a step of a chain. The position after the last step is the action that the chain allows.
 type chainPosition struct {
-	role string
-	step int
+	role      string
+	stepIndex int
 }
 
 // positionsOf returns the positions at which an event occurs in a chain.
@@ -81,13 +81,13 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 		if earlierLevel := ev.requestedLevel(subject, j); earlierLevel != 0 && earlierLevel != level {
 			return false
 		}
-		if e.What == s.Event.EN && (e.By == "" || ev.hasRole(e.By, s.Who)) {
+		if e.Kind == s.Event.EN && (e.By == "" || ev.hasRole(e.By, s.Who)) {
 			return true
 		}
-		if j == 0 && slices.ContainsFunc(positionsOf(c, e.What), func(p chainPosition) bool { return p.step > step }) {
+		if j == 0 && slices.ContainsFunc(positionsOf(c, e.Kind), func(p chainPosition) bool { return p.stepIndex > step }) {
 			return true
 		}
-		if slices.ContainsFunc(c.Then, func(sign plan.ApprovalStep) bool { return sign.Event.EN == e.What }) {
+		if slices.ContainsFunc(c.Then, func(sign plan.ApprovalStep) bool { return sign.Event.EN == e.Kind }) {
 			return false
 		}
 	}
@@ -103,16 +103,16 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	if c == nil {
 		return nil, nil
 	}
-	positions := positionsOf(c, e.What)
+	positions := positionsOf(c, e.Kind)
 	if len(positions) == 0 {
 		return nil, nil
 	}
 	at := slices.IndexFunc(positions, func(p chainPosition) bool {
-		return e.By == "" || e.What == notified || ev.hasRole(e.By, p.role)
+		return e.By == "" || e.Kind == notified || ev.hasRole(e.By, p.role)
 	})
 	if at < 0 {
 		needs := positions[0]
-		if needs.step == len(c.Steps) { // name the signature that is still missing
+		if needs.stepIndex == len(c.Steps) { // name the signature that is still missing
 			for n, s := range c.Steps {
 				if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil
@@ -120,12 +120,12 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 			}
 		}
 		return newRefusal(WrongRole, c.Clause,
-			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.What}, Who: needs.role})), nil
+			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: needs.role})), nil
 	}
-	for n, s := range c.Steps[:positions[at].step] {
+	for n, s := range c.Steps[:positions[at].stepIndex] {
 		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 			reason := WrongOrder
-			if positions[at].step == len(c.Steps) {
+			if positions[at].stepIndex == len(c.Steps) {
 				reason = NotApproved
 			}
 			return nil, newRefusal(reason, c.Clause, ev.describeStep(s))

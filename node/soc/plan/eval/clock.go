@@ -9,22 +9,22 @@ import (
 
 // Clock is a current or past deadline of a case.
 type Clock struct {
-	ID         string
-	What       plan.Word
-	From       string   // the responsible role or unit
-	To         []string // required recipients
-	Any        bool     // one of them is enough
-	Open       []string // recipients still outstanding
-	Via        string
-	Start      time.Time
-	Due        plan.Due
-	Remind     plan.Due
-	May        bool      // a right, not a duty
-	Met        time.Time // when the last part was fulfilled
-	Paused     bool
-	Period     string // such as 2026-03 for a monthly report
-	Clause     string
-	EscalateTo []string // roles notified when it expires
+	ID           string
+	Obligation   plan.Word
+	From         string   // the responsible role or unit
+	To           []string // required recipients
+	AnyRecipient bool     // one of them is enough
+	Open         []string // recipients still outstanding
+	Via          string
+	Start        time.Time
+	Due          plan.Due
+	Remind       plan.Due
+	Optional     bool      // a right, not a duty
+	MetAt        time.Time // when the last part was fulfilled
+	Paused       bool
+	Period       string // such as 2026-03 for a monthly report
+	Clause       string
+	EscalateTo   []string // roles notified when it expires
 
 	Rule  *plan.Clock // nil for a register
 	After string      // the kind of event that started it
@@ -40,7 +40,7 @@ func (c *Clock) Done() bool { return len(c.Open) == 0 }
 // Late reports whether the obligation is still open after its deadline.
 func (c *Clock) Late(now time.Time) bool {
 	end := c.Due.LastInstant()
-	return !c.Done() && !c.May && !c.Paused && !end.IsZero() && now.After(end)
+	return !c.Done() && !c.Optional && !c.Paused && !end.IsZero() && now.After(end)
 }
 
 // Provisional reports whether the due day was computed without next year's holidays.
@@ -49,11 +49,11 @@ func (c *Clock) Provisional() bool { return c.provisional }
 // clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
 type clockRun struct {
 	Clock
-	rule  *plan.Clock
-	start int   // index of the starting event
-	end   int   // index of its last event
-	met   []int // index of the fulfilling event for each recipient, or -1
-	ended bool  // permanently ended by an Until event
+	rule       *plan.Clock
+	start      int   // index of the starting event
+	end        int   // index of its last event
+	metIndexes []int // index of the fulfilling event for each recipient, or -1
+	ended      bool  // permanently ended by an Until event
 }
 
 // clockRuns returns the runs of a deadline rule, for each start and each responsible role. The last start is current,
@@ -87,7 +87,7 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 // isFollowUp reports whether event i only repeats the report that started a numeric deadline, as a written report
 // follows a call. Such an event does not restart the recipient's deadline, unless the level has changed.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
-	if rule.Within.N == 0 || ev.events[start].What != reported || ev.events[i].What != reported {
+	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
 		return false
 	}
 	for j := start + 1; j <= i; j++ {
@@ -110,19 +110,19 @@ func owners(roles []string) []string {
 func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clockRun {
 	began := ev.events[start].At
 	r := clockRun{rule: rule, start: start, end: end, Clock: Clock{
-		ID:         rule.ID,
-		What:       rule.What,
-		From:       from,
-		To:         rule.To,
-		Any:        rule.Any,
-		Via:        rule.Via,
-		Start:      began,
-		Due:        ev.calendar.After(began, rule.Within),
-		May:        rule.May,
-		Clause:     rule.Clause,
-		EscalateTo: rule.Tell,
-		Rule:       rule,
-		After:      ev.events[start].What,
+		ID:           rule.ID,
+		Obligation:   rule.What,
+		From:         from,
+		To:           rule.To,
+		AnyRecipient: rule.Any,
+		Via:          rule.Via,
+		Start:        began,
+		Due:          ev.calendar.After(began, rule.Within),
+		Optional:     rule.May,
+		Clause:       rule.Clause,
+		EscalateTo:   rule.Tell,
+		Rule:         rule,
+		After:        ev.events[start].Kind,
 	}}
 	if end < ev.last() {
 		r.Ended = ev.events[end+1].At
@@ -138,11 +138,11 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 	}
 	for _, to := range receivers {
 		met := ev.fulfillingEvent(&r, to)
-		r.met = append(r.met, met)
+		r.metIndexes = append(r.metIndexes, met)
 		if met < 0 {
 			r.Open = append(r.Open, to)
-		} else if at := ev.events[met].At; at.After(r.Met) {
-			r.Met = at
+		} else if at := ev.events[met].At; at.After(r.MetAt) {
+			r.MetAt = at
 			r.MetBy = ev.events[met].ID
 		}
 	}
@@ -173,7 +173,7 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 		case err == nil && ev.matchesAny(r.rule.SetBy, i):
 			r.Start = e.At
 			r.Due = due
-		case err == nil && e.What == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
+		case err == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
 			r.Due = due
 		case paused.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
 			paused = e.At
@@ -229,7 +229,7 @@ func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 			}
 			continue
 		}
-		if e.What == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) &&
+		if e.Kind == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) &&
 			viaSatisfies(e.Attrs["via"], r.Via) {
 			return i
 		}

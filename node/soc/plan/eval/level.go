@@ -84,7 +84,7 @@ func (ev *evaluator) levelChange(e *Event, i int) string {
 // ruleLevel returns the level that applies, after the event at index now, to a rule started by event i. If event i is a
 // warning, that is the level of its colour.
 func (ev *evaluator) ruleLevel(i, now int) plan.Level {
-	if i >= 0 && isWarning(ev.events[i].What) {
+	if i >= 0 && isWarning(ev.events[i].Kind) {
 		return ev.colourOf(i).Level
 	}
 	return ev.level(now)

@@ -24,12 +24,12 @@ const (
 
 // Refusal explains, in the plan's terms, why an event is not allowed.
 type Refusal struct {
-	Reason  Reason
-	Message string   // in Chinese, if the plan defines one
-	Missing []string // names of empty fields
-	Needs   string   // the missing precondition, as "中文 | English"
-	Clause  string
-	Step    string // clause of the step taken out of order; Clause is then that of the missing step
+	Reason     Reason
+	Message    string   // in Chinese, if the plan defines one
+	Missing    []string // names of empty fields
+	Needs      string   // the missing precondition, as "中文 | English"
+	Clause     string
+	StepClause string // clause of the step taken out of order; Clause is then that of the missing step
 }
 
 func newRefusal(reason Reason, clause, needs string) *Refusal {
@@ -53,7 +53,7 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	ev := newEvaluator(p, calendar, c)
 	i := ev.last()
 	var roleRefusal, orderRefusal *Refusal
-	if isWarning(e.What) || e.What == warningProposed {
+	if isWarning(e.Kind) || e.Kind == warningProposed {
 		roleRefusal, orderRefusal = ev.refuseWarning(i)
 	} else {
 		roleRefusal, orderRefusal = ev.refuseChain(i)
@@ -62,7 +62,7 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	for _, check := range []func(int) *Refusal{
 		func(int) *Refusal { return roleRefusal },
 		ev.refuseStepRole,
-		ev.refuseClosed,
+		ev.refuseDisallowedReport,
 		ev.refuseExtension,
 		ev.refuseDueTime,
 		ev.refuseGates,
@@ -75,10 +75,10 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	return nil
 }
 
-// refuseClosed refuses an optional report at a level at which the plan does not allow it.
-func (ev *evaluator) refuseClosed(i int) *Refusal {
+// refuseDisallowedReport refuses an optional report at a level at which the plan does not allow it.
+func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	e := &ev.events[i]
-	if e.What != reported {
+	if e.Kind != reported {
 		return nil
 	}
 	matchesReport := func(c *plan.Clock) bool {
@@ -108,7 +108,7 @@ func (ev *evaluator) refuseClosed(i int) *Refusal {
 // required reason.
 func (ev *evaluator) refuseExtension(i int) *Refusal {
 	e := &ev.events[i]
-	if e.What != extended {
+	if e.Kind != extended {
 		return nil
 	}
 	var fixed *plan.Clock
@@ -151,7 +151,7 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 	}
 	for n := range ev.Clocks {
 		for _, p := range ev.Clocks[n].SetBy {
-			if p.Event != e.What {
+			if p.Event != e.Kind {
 				continue
 			}
 			by := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
@@ -260,14 +260,14 @@ func (ev *evaluator) refuseForm(i int) *Refusal {
 	if form == nil {
 		return nil
 	}
-	var gaps []string
+	var emptyFields []string
 	for _, f := range form.Fields {
 		if slices.Contains(e.EmptyFields, f.Name) {
-			gaps = append(gaps, f.Name)
+			emptyFields = append(emptyFields, f.Name)
 		}
 	}
-	if gaps == nil {
+	if emptyFields == nil {
 		return nil
 	}
-	return &Refusal{Reason: FieldMissing, Missing: gaps, Clause: form.Clause}
+	return &Refusal{Reason: FieldMissing, Missing: emptyFields, Clause: form.Clause}
 }

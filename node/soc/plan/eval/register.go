@@ -56,7 +56,7 @@ func (ev *evaluator) newRegisterRun(r *plan.RecordList, from string) clockRun {
 		rule:  &plan.Clock{},
 		start: -1,
 		end:   ev.last(),
-		Clock: Clock{ID: r.ID, What: r.What, From: from, To: r.To, Clause: r.Clause},
+		Clock: Clock{ID: r.ID, Obligation: r.What, From: from, To: r.To, Clause: r.Clause},
 	}
 }
 
@@ -69,8 +69,8 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 			continue
 		}
 		if n := len(all); n > 0 {
-			all[n-1].met = []int{i}
-			all[n-1].Met = ev.events[i].At
+			all[n-1].metIndexes = []int{i}
+			all[n-1].MetAt = ev.events[i].At
 			all[n-1].Open = nil
 			all[n-1].end = i
 		}
@@ -124,8 +124,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		run.Period = day.Format(periodLayout(r.Each))
 		run.Due = periodDue(r, day)
 		if i, ok := recordByPeriod[run.Period]; ok {
-			run.met = []int{i}
-			run.Met = ev.events[i].At
+			run.metIndexes = []int{i}
+			run.MetAt = ev.events[i].At
 		} else if r.During == "" && run.Due.LastInstant().Before(ev.since) {
 			// This period is waived. Include the next one, so that a new site sees when its first record is due.
 			if next := nextPeriod(r.Each, day); next.After(last) {

@@ -73,7 +73,7 @@ func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 			if !s.May && !done[before+1] {
 				r := newRefusal(WrongOrder, plan.StepClause(p.Clause, before+1),
 					s.Do.ZH+" | step "+strconv.Itoa(before+1))
-				r.Step = plan.StepClause(p.Clause, n)
+				r.StepClause = plan.StepClause(p.Clause, n)
 				return r
 			}
 		}

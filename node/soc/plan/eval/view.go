@@ -10,7 +10,7 @@ import (
 // View is the state derived from a case at one point in time.
 type View struct {
 	Level       plan.Level
-	Because     string // clause of the decision table row that matches the facts
+	LevelClause string // clause of the decision table row that matches the facts
 	Code, Sub   string // letter codes from LD/T 04-2022
 	State       plan.Word
 	Next        plan.Word
@@ -29,24 +29,24 @@ type View struct {
 // Verdict records whether an event met its deadline.
 type Verdict struct {
 	Late    bool
-	By      time.Duration // how late
+	LateBy  time.Duration // how late
 	Days    int           // days late, for a deadline that ends with a day
 	Unclear bool          // the difference is within the origin's clock error
-	Clock   string
+	ClockID string
 }
 
 // Escalation is the automatic notification of some roles that a deadline has expired.
 type Escalation struct {
-	At      time.Time
-	To      []string
-	Because string
+	At     time.Time
+	To     []string
+	Clause string
 }
 
 // Duty is a task of the plan that has become active.
 type Duty struct {
 	plan.Word
 	Since  time.Time
-	Over   bool
+	Ended  bool
 	Clause string
 }
 
@@ -68,7 +68,7 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 	ev := newEvaluator(p, calendar, c)
 	v := &View{Level: ev.level(ev.last()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
 	if row := ev.advisedRow(p.Levels.Tables, ev.last()); row != nil {
-		v.Because = row.Clause
+		v.LevelClause = row.Clause
 	}
 	facts := ev.factsAt(ev.last())
 	v.Code = facts["code"]
@@ -112,7 +112,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
 			}
-			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.Met.After(end)) {
+			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.MetAt.After(end)) {
 				v.Escalations = append(v.Escalations, Escalation{end, r.EscalateTo, r.Clause})
 			}
 		}
@@ -135,24 +135,24 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 
 // addVerdicts adds a verdict for each event that fulfilled the run. A deadline without a number is never late.
 func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
-	for _, i := range r.met {
-		if i < 0 || r.May {
+	for _, i := range r.metIndexes {
+		if i < 0 || r.Optional {
 			continue
 		}
 		e := &ev.events[i]
-		verdict := Verdict{Clock: r.ID}
+		verdict := Verdict{ClockID: r.ID}
 		if end := r.Due.LastInstant(); !end.IsZero() {
-			verdict.By = e.At.Sub(end)
-			verdict.Unclear = e.Error > 0 && verdict.By.Abs() <= e.Error
-			verdict.Late = verdict.By > 0 && !verdict.Unclear
+			verdict.LateBy = e.At.Sub(end)
+			verdict.Unclear = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
+			verdict.Late = verdict.LateBy > 0 && !verdict.Unclear
 			if verdict.Late && r.Due.WholeDay {
 				verdict.Days = int(plan.Midnight(e.At).Sub(r.Due.At).Hours()) / 24
 			}
 		}
 		if !verdict.Late {
-			verdict.By = 0
+			verdict.LateBy = 0
 		}
-		if old, ok := v.Verdicts[e.ID]; e.ID != "" && (!ok || verdict.By > old.By) {
+		if old, ok := v.Verdicts[e.ID]; e.ID != "" && (!ok || verdict.LateBy > old.LateBy) {
 			v.Verdicts[e.ID] = verdict
 		}
 	}
@@ -167,13 +167,13 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 				continue
 			}
 			d.Since = ev.modes[t.During].From
-			d.Over = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
+			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
 			at := ev.latestMatch(t.After, ev.last())
 			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {
 				continue
 			}
-			d.Since, d.Over = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
+			d.Since, d.Ended = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
 		}
 		// Add a copy of d for each duty of the task.
 		for _, d.Word = range t.Do {
@@ -200,7 +200,7 @@ func (ev *evaluator) addChains(v *View) {
 		c := ev.warningChain(at)
 		add(c, func(n int) bool {
 			return slices.ContainsFunc(ev.events, func(e Event) bool {
-				return e.What == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
+				return e.Kind == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
 			})
 		})
 	}

@@ -20,7 +20,7 @@ func isWarning(event string) bool {
 // colourOf returns the colour of a warning event. An event without one, such as a clearing, has the previous colour.
 func (ev *evaluator) colourOf(i int) plan.Colour {
 	for ; i >= 0; i-- {
-		if e := &ev.events[i]; isWarning(e.What) || e.What == warningProposed {
+		if e := &ev.events[i]; isWarning(e.Kind) || e.Kind == warningProposed {
 			if c, ok := ev.Colour(e.Attrs["colour"]); ok {
 				return c
 			}
@@ -32,7 +32,7 @@ func (ev *evaluator) colourOf(i int) plan.Colour {
 // latestWarning returns the index of the newest event up to i that issued, changed or cleared a warning, or -1.
 func (ev *evaluator) latestWarning(i int) int {
 	for ; i >= 0; i-- {
-		if isWarning(ev.events[i].What) {
+		if isWarning(ev.events[i].Kind) {
 			return i
 		}
 	}
@@ -52,11 +52,11 @@ func (ev *evaluator) warning() Warning {
 		return Warning{}
 	}
 	w := Warning{State: "active", Colour: ev.colourOf(at)}
-	if ev.events[at].What == warningCleared {
+	if ev.events[at].Kind == warningCleared {
 		w.State = "cleared"
 	}
 	for _, to := range ev.events[at].To {
-		if !slices.ContainsFunc(ev.events[at:], func(e Event) bool { return e.What == confirmed && e.By == to }) {
+		if !slices.ContainsFunc(ev.events[at:], func(e Event) bool { return e.Kind == confirmed && e.By == to }) {
 			w.Unconfirmed = append(w.Unconfirmed, to)
 		}
 	}
@@ -70,8 +70,8 @@ func (ev *evaluator) Colours() []plan.Colour { return ev.Plan.Warning.Colours }
 // severe of the two colours.
 func (ev *evaluator) warningChain(i int) *plan.Chain {
 	level := ev.colourOf(i).Level
-	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].What != warningCleared &&
-		ev.events[i].What != warningProposed {
+	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].Kind != warningCleared &&
+		ev.events[i].Kind != warningProposed {
 		if l := ev.colourOf(before).Level; l != 0 && l < level {
 			level = l
 		}
@@ -93,7 +93,7 @@ func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 		return nil, nil
 	}
 	what, reason := warningIssued, WrongIssuer
-	if e.What == warningProposed {
+	if e.Kind == warningProposed {
 		what, reason = warningProposed, WrongRole
 	}
 	positions := positionsOf(c, what)
@@ -104,7 +104,7 @@ func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 		return newRefusal(reason, c.Clause,
 			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: what}, Who: positions[0].role})), nil
 	}
-	for _, s := range c.Steps[:positions[0].step] {
+	for _, s := range c.Steps[:positions[0].stepIndex] {
 		if s.Event.EN == warningProposed && !ev.wasProposed(i) {
 			return nil, newRefusal(WrongOrder, c.Clause, ev.describeStep(s))
 		}
@@ -115,9 +115,9 @@ func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 // wasProposed reports whether event i was proposed since the warning last changed.
 func (ev *evaluator) wasProposed(i int) bool {
 	for j := i - 1; j > ev.latestWarning(i-1); j-- {
-		if e := &ev.events[j]; e.What == warningProposed {
+		if e := &ev.events[j]; e.Kind == warningProposed {
 			c, ok := ev.Colour(e.Attrs["colour"])
-			return !ok || ev.events[i].What == warningCleared || c.EN == ev.colourOf(i).EN
+			return !ok || ev.events[i].Kind == warningCleared || c.EN == ev.colourOf(i).EN
 		}
 	}
 	return false

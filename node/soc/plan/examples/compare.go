@@ -68,8 +68,8 @@ func (c *comparison) checkLevel(want *Level) {
 	if got := c.plan.LevelKey(c.view.Level); got != want.Is {
 		c.addDiff("the level is %q, expected %s", got, want.Is)
 	}
-	if want.Because != "" && want.Because != c.view.Because {
-		c.addDiff("the level rests on %q, expected %s", c.view.Because, want.Because)
+	if want.Because != "" && want.Because != c.view.LevelClause {
+		c.addDiff("the level rests on %q, expected %s", c.view.LevelClause, want.Because)
 	}
 }
 
@@ -110,10 +110,10 @@ func (c *comparison) checkClocks(e *Expect) {
 func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(expected.To, expected.ToAny)
-	return emptyOrEqual(expected.What, clock.What) && same(roleName(c.plan, expected.From), clock.From) &&
+	return emptyOrEqual(expected.What, clock.Obligation) && same(roleName(c.plan, expected.From), clock.From) &&
 		same(expected.Via, clock.Via) &&
 		same(expected.Clause, clock.Clause) &&
-		(expected.ToAny == nil || clock.Any) && (expected.Optional == nil || *expected.Optional == clock.May) &&
+		(expected.ToAny == nil || clock.AnyRecipient) && (expected.Optional == nil || *expected.Optional == clock.Optional) &&
 		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
 		sameTime(expected.Start, plan.Due{At: clock.Start}) && sameTime(expected.Due, clock.Due) &&
 		sameTime(expected.Remind, clock.Remind) &&
@@ -146,7 +146,7 @@ func sameTime(want string, have plan.Due) bool {
 func (c *comparison) describeSimilar(clock Clock, all []eval.Clock) string {
 	var near []string
 	for _, k := range all {
-		if emptyOrEqual(clock.What, k.What) && (clock.From == "" || clock.From == k.From) {
+		if emptyOrEqual(clock.What, k.Obligation) && (clock.From == "" || clock.From == k.From) {
 			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To),
 				k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
 		}
@@ -198,10 +198,10 @@ func lateBy(v eval.Verdict) string {
 	if v.Days > 0 {
 		return fmt.Sprintf("%dd", v.Days)
 	}
-	if v.By == 0 {
+	if v.LateBy == 0 {
 		return ""
 	}
-	text := v.By.Round(time.Minute).String() // 2h15m0s
+	text := v.LateBy.Round(time.Minute).String() // 2h15m0s
 	text = strings.TrimSuffix(text, "0s")
 	if hours, ok := strings.CutSuffix(text, "h0m"); ok {
 		return hours + "h"
@@ -221,7 +221,7 @@ func (c *comparison) checkRefusals(want []Refused) {
 			c.addDiff("%s is refused as %q, expected %q", w.Event, r.Reason, w.Why)
 		case w.Missing != nil && !sameSet(w.Missing, r.Missing):
 			c.addDiff("%s lacks %s, expected %s", w.Event, joinNames(r.Missing), joinNames(w.Missing))
-		case w.Clause != "" && r.Clause != w.Clause && r.Step != w.Clause:
+		case w.Clause != "" && r.Clause != w.Clause && r.StepClause != w.Clause:
 			c.addDiff("%s is refused by %q, expected %s", w.Event, r.Clause, w.Clause)
 		}
 	}
@@ -257,7 +257,7 @@ func (c *comparison) checkEscalations(want []Escalation) {
 	for _, w := range want {
 		i := slices.IndexFunc(have, func(escalation eval.Escalation) bool {
 			return sameTime(w.At, plan.Due{At: escalation.At}) && sameSet(w.To, escalation.To) &&
-				(w.Because == "" || w.Because == escalation.Because)
+				(w.Because == "" || w.Because == escalation.Clause)
 		})
 		if i < 0 {
 			c.addDiff("nobody is told at %s: %s", w.At, w.Because)
@@ -266,7 +266,7 @@ func (c *comparison) checkEscalations(want []Escalation) {
 		have = slices.Delete(have, i, i+1)
 	}
 	for _, t := range have {
-		c.addDiff("%s are told at %s by %s", joinNames(t.To), t.At.Format("2006-01-02 15:04"), t.Because)
+		c.addDiff("%s are told at %s by %s", joinNames(t.To), t.At.Format("2006-01-02 15:04"), t.Clause)
 	}
 }
 

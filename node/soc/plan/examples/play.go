@@ -42,7 +42,7 @@ func Play(p *plan.Plan, calendar *plan.Calendar, s *Scenario) (*Result, error) {
 			return nil, fmt.Errorf("%s: %w", s.File, err)
 		}
 		result.Now = e.At
-		if e.What == idleEvent {
+		if e.Kind == idleEvent {
 			continue
 		}
 		if e.ID == "" {
@@ -100,9 +100,9 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 // by itself, because a scenario may contain more than its plan regulates.
 func unknownEvents(p *plan.Plan, result *Result) (list []string) {
 	for _, e := range result.Case.Events {
-		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.What })
+		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.Kind })
 		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it",
-			e.What); !known && !slices.Contains(list, line) {
+			e.Kind); !known && !slices.Contains(list, line) {
 			list = append(list, line)
 		}
 	}

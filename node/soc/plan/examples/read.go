@@ -242,7 +242,7 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 		case "at":
 			e.At, err = parseTime(text)
 		case "what":
-			e.What = p.StoredName("event", text)
+			e.Kind = p.StoredName("event", text)
 		case "id":
 			e.ID = text
 		case "by":
@@ -260,7 +260,7 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 			return e, fmt.Errorf("event %d: %w", number, err)
 		}
 	}
-	if e.What == "" || e.At.IsZero() {
+	if e.Kind == "" || e.At.IsZero() {
 		return e, fmt.Errorf("event %d says neither what happened nor when", number)
 	}
 	return e, nil

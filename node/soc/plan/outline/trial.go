@@ -51,11 +51,11 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	// Derive twice: the first pass finds the level, which the "verified" event must carry.
 	level := eval.Derive(p, calendar, example, now).Level
 	example.Events = []eval.Event{
-		{Number: 1, At: e.Occurred.In(p.Zone), What: "occurred"},
-		{Number: 2, At: now, What: "verified", Attrs: map[string]string{"level": p.LevelKey(level)}},
+		{Number: 1, At: e.Occurred.In(p.Zone), Kind: "occurred"},
+		{Number: 2, At: now, Kind: "verified", Attrs: map[string]string{"level": p.LevelKey(level)}},
 	}
 	v := eval.Derive(p, calendar, example, now)
-	t := &Trial{Level: int(v.Level), Clause: v.Because}
+	t := &Trial{Level: int(v.Level), Clause: v.LevelClause}
 	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false". Rule is 0 if
 	// there is no such row.
 	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
@@ -69,7 +69,7 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 			continue
 		}
 		t.Clocks = append(t.Clocks, Obligation{
-			dutyText(p, x.What, x.Via), localize(p, "role", x.From),
+			dutyText(p, x.Obligation, x.Via), localize(p, "role", x.From),
 			localize(p, "role", x.To...), x.Due.LastInstant(), localize(p, "due", x.Due.Word),
 		})
 	}

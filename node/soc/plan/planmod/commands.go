@@ -257,7 +257,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 	if v.Level != 0 {
 		level = p.LevelKey(v.Level) + " " + p.Levels.Names[v.Level-1].ZH
 	}
-	if err := command.PrintPairs(e.Stdout, "time", result.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because,
+	if err := command.PrintPairs(e.Stdout, "time", result.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.LevelClause,
 		"state", v.State.ZH); err != nil {
 		return err
 	}
@@ -271,7 +271,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 		if !clock.Start.IsZero() {
 			start = clock.Start.Format("01-02 15:04")
 		}
-		clocks.Row(clock.What.ZH, cmp.Or(p.ChineseName("role", clock.From), "-"), roleNames(p, clock.To),
+		clocks.Row(clock.Obligation.ZH, cmp.Or(p.ChineseName("role", clock.From), "-"), roleNames(p, clock.To),
 			p.ChineseName("via", clock.Via), start, dueText(p, clock.Due), clockState(e, clock, result.Now),
 			clock.Clause)
 	}
@@ -285,7 +285,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 	for _, event := range result.Case.Events {
 		if verdict, ok := v.Verdicts[event.ID]; ok && verdict.Late {
 			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"),
-				p.ChineseName("event", event.What), verdict.By.Round(time.Minute)))
+				p.ChineseName("event", event.Kind), verdict.LateBy.Round(time.Minute)))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(result.Refused)) {
@@ -294,7 +294,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 			strings.Join(r.Missing, ", "), r.Clause))
 	}
 	for _, t := range v.Escalations {
-		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Because))
+		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Clause))
 	}
 	for _, d := range v.Duties {
 		b.WriteString(e.Sprintf("task     %s  %s\n", d.ZH, d.Clause))
@@ -334,12 +334,12 @@ func dueText(p *plan.Plan, d plan.Due) string {
 func clockState(e command.Env, clock eval.Clock, now time.Time) string {
 	switch {
 	case clock.Done():
-		return e.Sprintf("done %s", clock.Met.Format("01-02 15:04"))
+		return e.Sprintf("done %s", clock.MetAt.Format("01-02 15:04"))
 	case clock.Late(now):
 		return e.T("late")
 	case clock.Paused:
 		return e.T("paused")
-	case clock.May:
+	case clock.Optional:
 		return e.T("may")
 	}
 	return e.T("owed")
