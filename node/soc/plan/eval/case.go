@@ -53,7 +53,8 @@ type Case struct {
 	Since  time.Time // register deadlines before this are waived; zero means from the period of the first event
 }
 
-// evaluator holds a plan, a calendar and the events of a case, sorted by time.
+// evaluator holds an emergency plan, a calendar and the events of a case, sorted by time. The plan's terms have an
+// English name, EN, under which they are stored, and a Chinese name, ZH.
 type evaluator struct {
 	*plan.Plan
 	calendar     *plan.Calendar

@@ -6,8 +6,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// isSignature reports whether a chain step with this event must be taken before the action that the chain allows.
-// Notifying and filing follow the action instead.
+// isSignature reports whether a step of an approval chain with this event must be taken before the action that the
+// chain allows. Notifying and filing follow the action instead.
 func isSignature(event string) bool { return event != notified && event != filed }
 
 // subjectOf returns the subject that event i requests or approves, such as "start response".
@@ -53,7 +53,8 @@ type chainPosition struct {
 	stepIndex int
 }
 
-// positionsOf returns the positions at which an event occurs in a chain.
+// positionsOf returns the positions at which an event occurs in a chain. c.Steps are the approvals, and c.Then lists
+// the actions that they allow.
 func positionsOf(c *plan.Chain, event string) []chainPosition {
 	var all []chainPosition
 	for n, s := range c.Steps {
@@ -84,9 +85,11 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 		if e.Kind == s.Event.EN && (e.By == "" || ev.hasRole(e.By, s.Who)) {
 			return true
 		}
+		// The case began at a later step of the chain.
 		if j == 0 && slices.ContainsFunc(positionsOf(c, e.Kind), func(p chainPosition) bool { return p.stepIndex > step }) {
 			return true
 		}
+		// The allowed action has happened, which uses up all earlier signatures.
 		if slices.ContainsFunc(c.Then, func(sign plan.ApprovalStep) bool { return sign.Event.EN == e.Kind }) {
 			return false
 		}

@@ -19,14 +19,14 @@ type Clock struct {
 	Start        time.Time
 	Due          plan.Due
 	Remind       plan.Due
-	Optional     bool      // a right, not a duty
+	Optional     bool      // the action is permitted but not required
 	MetAt        time.Time // when the last part was fulfilled
 	Paused       bool
 	Period       string // such as 2026-03 for a monthly report
 	Clause       string
 	EscalateTo   []string // roles notified when it expires
 
-	Rule  *plan.Clock // nil for a register
+	Rule  *plan.Clock // nil for the deadline of a register (a list of records that the site must keep)
 	After string      // the kind of event that started it
 	MetBy string      // ID of the event that fulfilled the last part
 	Ended time.Time   // when it was restarted or permanently ended
@@ -170,6 +170,7 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 		until, err := parseTime(e.Attrs["until"], zone)
 		due := plan.Due{At: until, WholeDay: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
+		// SetBy matches the events by which a higher authority sets the due time.
 		case err == nil && ev.matchesAny(r.rule.SetBy, i):
 			r.Start = e.At
 			r.Due = due
@@ -194,9 +195,11 @@ func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
 // extendByPause postpones a due time. A deadline in hours moves by the length of the pause, and one in days by the days
 // that were lost.
 func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
+	// A deadline that is given in words, such as "at once", has no time to move.
 	if d.Word != "" {
 		return d
 	}
+	// Dated means that the deadline is a whole day rather than an exact time.
 	if !d.WholeDay {
 		d.At = d.At.Add(until.Sub(from))
 		return d
@@ -222,6 +225,7 @@ func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 		if i == r.start || i < r.start && !e.At.Equal(ev.events[r.start].At) {
 			continue
 		}
+		// Done lists the events that fulfil the rule. A rule without any is fulfilled by a report.
 		if len(r.rule.Done) > 0 {
 			if ev.matchesAny(r.rule.Done, i) && ev.countsFor(e, r.rule, r.From) &&
 				(to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to)) {

@@ -171,6 +171,7 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 	e := &ev.events[i]
 	for n := range ev.Gates {
 		gate := &ev.Gates[n]
+		// Skip a gate that is for another procedure, event or level, or whose prerequisite (After) has not happened.
 		if !ev.procedureApplies(gate.Procedure) || !ev.matchesAny(gate.For, i) ||
 			!levelMatches(ev.ruleLevel(i, i), gate.Levels) ||
 			len(gate.After) > 0 && ev.latestMatch(gate.After, i-1) < 0 {
@@ -251,6 +252,7 @@ func (ev *evaluator) refuseForm(i int) *Refusal {
 	var form *plan.Form
 	for n := range ev.Forms {
 		f := &ev.Forms[n]
+		// Find the first form for this kind of event, with the name that the event gives, if any.
 		if named := e.Attrs["form"]; named != "" && named != f.EN && named != f.ZH || !ev.matchesAny(f.For, i) {
 			continue
 		}

@@ -19,6 +19,7 @@ func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 		r := &ev.Registers[i]
 		for _, from := range ev.expandUnits(r.From) {
 			switch {
+			// Each means once per calendar day, month or year. Every means a fixed interval after the last record.
 			case r.Each != "":
 				all = append(all, ev.periodRuns(r, from, now)...)
 			case !r.Every.IsZero():
@@ -45,6 +46,7 @@ func (ev *evaluator) expandUnits(roles []string) []string {
 // isRecordOf reports whether event i is a record of the register, made by the responsible party from.
 func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
 	e := &ev.events[i]
+	// A record matches the register's Done patterns or, if there are none, names the register.
 	if len(r.Done) == 0 && e.Attrs["register"] != r.ID || len(r.Done) > 0 && !ev.matchesAny(r.Done, i) {
 		return false
 	}
@@ -92,6 +94,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 	}
 	first := plan.Midnight(ev.events[0].At)
 	last := plan.Midnight(now)
+	// The register applies only while the named mode is active.
 	if r.During != "" {
 		mode, ok := ev.modes[r.During]
 		if !ok {
@@ -180,7 +183,8 @@ func nextPeriod(each plan.Period, day time.Time) time.Time {
 	return day.AddDate(0, 0, 1)
 }
 
-// periodDue returns the deadline for the record of the period that starts on day.
+// periodDue returns the deadline for the record of the period that starts on day. A monthly record is due on day
+// r.Before of the next month, and a yearly one on the date r.Before (MM-DD). Both default to the last possible day.
 func periodDue(r *plan.RecordList, day time.Time) plan.Due {
 	d := plan.Due{At: day, WholeDay: true}
 	switch r.Each {

@@ -14,7 +14,7 @@ type View struct {
 	Code, Sub   string // letter codes from LD/T 04-2022
 	State       plan.Word
 	Next        plan.Word
-	Clocks      []Clock // running, and those that were met
+	Clocks      []Clock // the deadlines that are running, and those that were met
 	Past        []Clock // restarted or permanently ended
 	Registers   []Clock
 	Verdicts    map[string]Verdict // by event ID
