@@ -210,10 +210,10 @@ func lateBy(v eval.Verdict) string {
 }
 
 func (c *comparison) checkRefusals(want []Refused) {
-	rest := maps.Clone(c.result.Refused)
+	unexpected := maps.Clone(c.result.Refused)
 	for _, w := range want {
-		r := rest[w.Event]
-		delete(rest, w.Event)
+		r := unexpected[w.Event]
+		delete(unexpected, w.Event)
 		switch {
 		case r == nil:
 			c.addDiff("%s is not refused; expected: %s", w.Event, w.Why)
@@ -225,8 +225,8 @@ func (c *comparison) checkRefusals(want []Refused) {
 			c.addDiff("%s is refused by %q, expected %s", w.Event, r.Clause, w.Clause)
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(rest)) {
-		r := rest[id]
+	for _, id := range slices.Sorted(maps.Keys(unexpected)) {
+		r := unexpected[id]
 		c.addDiff("%s is refused: %s, by %s; needs %s", id, r.Reason, r.Clause, r.Needs)
 	}
 }
