@@ -28,6 +28,7 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	c.checkLevel(e.Level)
 	c.checkClocks(e)
 	c.checkVerdicts(e.Verdicts)
+	// An example that lists no refusals expects none.
 	if e.Refused != nil {
 		c.checkRefusals(*e.Refused)
 	} else if len(result.Refused) > 0 {
