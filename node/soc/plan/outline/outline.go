@@ -175,9 +175,9 @@ func join(sepZH, sepEN string, words ...Word) (all Word) {
 }
 
 // localize joins the names into one text in both languages. chapter is the kind of name, such as "role" or "event".
-func localize(p *plan.Plan, chapter string, names ...string) (all Word) {
+func localize(p *plan.Plan, kind string, names ...string) (all Word) {
 	for _, name := range names {
-		all = join("、", ", ", all, Word{p.ChineseName(chapter, name), name})
+		all = join("、", ", ", all, Word{p.ChineseName(kind, name), name})
 	}
 	return all
 }
