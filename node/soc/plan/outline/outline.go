@@ -74,6 +74,7 @@ func Of(p *plan.Plan) *Outline {
 	for i, r := range slices.Concat(p.Levels.Tables...) {
 		o.addCriterion(p, r, i+1)
 	}
+	// Each deadline rule that belongs to no procedure becomes a row of Times.
 	for _, c := range p.Clocks {
 		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
 		if len(c.After) > 0 {
@@ -103,6 +104,7 @@ func Of(p *plan.Plan) *Outline {
 		}
 		o.Procedures = append(o.Procedures, procedure)
 	}
+	// Consecutive classes of the same group become the values of one Choice.
 	for _, c := range p.Classes {
 		if group := Word(cmp.Or(c.Group, c.Word)); len(o.Classes) == 0 || o.Classes[len(o.Classes)-1].Name != group {
 			o.Classes = append(o.Classes, Choice{Name: group})
@@ -174,7 +176,7 @@ func join(sepZH, sepEN string, words ...Word) (all Word) {
 	return all
 }
 
-// localize joins the names into one text in both languages. chapter is the kind of name, such as "role" or "event".
+// localize joins the names into one text in both languages. kind is the kind of name, such as "role" or "event".
 func localize(p *plan.Plan, kind string, names ...string) (all Word) {
 	for _, name := range names {
 		all = join("、", ", ", all, Word{p.ChineseName(kind, name), name})
