@@ -200,11 +200,11 @@ func planTryCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			p, c, err := planOf(s, *name, nil)
+			p, calendar, err := planOf(s, *name, nil)
 			if err != nil {
 				return err
 			}
-			result, err := examples.Play(p, c, s)
+			result, err := examples.Play(p, calendar, s)
 			if err != nil {
 				return err
 			}
@@ -213,7 +213,7 @@ func planTryCommand() command.Command {
 				if err != nil {
 					return command.Usagef(`--at %q is not a time; write "2026-11-16 10:00"`, *at)
 				}
-				result.View = eval.Derive(p, c, result.Case, result.Now)
+				result.View = eval.Derive(p, calendar, result.Case, result.Now)
 			}
 			return printResult(e, p, result)
 		},
@@ -231,7 +231,7 @@ func readScenario(file string) (*examples.Scenario, error) {
 
 // planOf returns the plan that an example is played against, and the calendar. cache holds plans that were read before.
 func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
-	c, err := plan.Holidays()
+	calendar, err := plan.Holidays()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -239,7 +239,7 @@ func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*pl
 		name = s.PlanID()
 	}
 	if p := cache[name]; p != nil {
-		return p, c, nil
+		return p, calendar, nil
 	}
 	p, err := plan.Open(name)
 	if err != nil {
@@ -248,7 +248,7 @@ func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*pl
 	if cache != nil {
 		cache[name] = p
 	}
-	return p, c, nil
+	return p, calendar, nil
 }
 
 func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
@@ -392,11 +392,11 @@ func playExample(file, name string, planCache map[string]*plan.Plan) []string {
 	if err != nil {
 		return []string{err.Error()}
 	}
-	p, c, err := planOf(s, name, planCache)
+	p, calendar, err := planOf(s, name, planCache)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	diffs, err := examples.Check(p, c, s)
+	diffs, err := examples.Check(p, calendar, s)
 	if err != nil {
 		return []string{err.Error()}
 	}
