@@ -35,6 +35,8 @@ func planListCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
+			// row counts a plan's clocks (deadline rules), gates (preconditions for events) and registers (lists of
+			// records that a site must keep).
 			type row struct {
 				ID     string `json:"id"`
 				Name   string `json:"name"`
