@@ -122,7 +122,7 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Req
 	case Submit:
 		w.Steps = []Step{step}
 		w.Issuer = cmp.Or(strings.TrimSpace(req.Issuer), w.Issuer)
-		return errors.Join(svc.setReceivers(w, req.Units), svc.freeze(ctx, r))
+		return errors.Join(svc.setReceivers(w, req.ToUnits), svc.freeze(ctx, r))
 	}
 	// The action is Review or Issue. Each adds one signature.
 	statement := r.statement(len(w.Signatures))
@@ -159,8 +159,8 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 		return err
 	}
 	for _, s := range r.sections() {
-		if s.Gap != (cases.Word{}) {
-			return &cases.Refusal{Message: s.Gap}
+		if s.Incomplete != (cases.Word{}) {
+			return &cases.Refusal{Message: s.Incomplete}
 		}
 		s.Body = svc.Mask(s.Body) // masked before signing, so that the signed text is the one that leaves the site
 		r.Workflow.Texts[s.ID] = s.Text

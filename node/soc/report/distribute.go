@@ -81,7 +81,7 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 	if err := svc.releaseExpiredEditions(ctx); err != nil {
 		svc.ActLog.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
 	}
-	svc.Settle(ctx)
+	svc.WaitApplied(ctx)
 	return nil
 }
 
@@ -137,8 +137,8 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 // inbox caches the verified reports of other sites, with only the fields that a list needs.
 type inbox struct {
 	sync.Mutex
-	after   uint64
-	reports map[string]workflow
+	logPosition uint64
+	reports     map[string]workflow
 }
 
 func (svc *Service) listReceived() (list []workflow, err error) {
@@ -146,7 +146,7 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	changed := map[string]bool{}
 	in.Lock()
 	defer in.Unlock()
-	after, err := svc.ActLog.Changes(in.after, func(c acts.Case, _ identity.Site) {
+	after, err := svc.ActLog.Changes(in.logPosition, func(c acts.Case, _ identity.Site) {
 		if c.Topic == topicEdition {
 			changed[c.Key] = true
 		}
@@ -171,7 +171,7 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 			return nil, err
 		}
 	}
-	in.after = after
+	in.logPosition = after
 	for id, w := range in.reports {
 		if held, err := svc.ActLog.Holds(editionOf(id)); held || err != nil {
 			list = append(list, w)

@@ -67,7 +67,7 @@ func valueIndicator(zh, en, value string) Indicator {
 
 func minutesText(m stats.Mean) string {
 	if m.Cases == 0 {
-		return none
+		return noValue
 	}
 	return strconv.FormatFloat(m.Minutes, 'f', 0, 64)
 }

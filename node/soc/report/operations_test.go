@@ -76,7 +76,7 @@ func TestNoAuthorOfAReportApprovesIt(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
 		id := s.draft().ID
 		for seen, name := range []string{"luo", "leader", "chen"} { // the last leaves no name of the others on the text
-			must(s.Write(t.Context(), staff(name), id, "overview", Edit{Body: name, Seen: seen}))
+			must(s.Write(t.Context(), staff(name), id, "overview", Edit{Body: name, BaseVersion: seen}))
 		}
 		s.act(staff("xu"), s.act(staff("fang"), View{Head: Head{ID: id}}, Submit, ""), Return, "")
 		v := s.act(staff("fang"), View{Head: Head{ID: id}}, Submit, "")

@@ -95,7 +95,7 @@ func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 		t.Rows = nil
 		for i, row := range a.Rows {
 			for k, cell := range row {
-				t.Rows = append(t.Rows, []string{strconv.Itoa(i + 1), a.Columns[k], cmp.Or(cell, none)})
+				t.Rows = append(t.Rows, []string{strconv.Itoa(i + 1), a.Columns[k], cmp.Or(cell, noValue)})
 			}
 		}
 	}
@@ -183,7 +183,7 @@ func itemTable(
 			i.Number,
 			i.Opened.In(stats.Beijing()).Format("01-02"),
 			i.Title,
-			cmp.Or(i.Unit, none),
+			cmp.Or(i.Unit, noValue),
 			cell(i),
 			i.Stage.ZH,
 		})

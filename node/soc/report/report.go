@@ -130,8 +130,8 @@ type View struct {
 	Returned    Step               `json:"returned,omitzero" doc:"why it is a draft again"`
 	Digest      string             `json:"digest" doc:"SM3 of the document: what is signed"`
 	Receivers   []Receiver         `json:"receivers,omitempty"`
-	// May lists the actions that the caller may take now.
-	May []string `json:"may" doc:"the actions that are the caller's to take now"`
+	// AllowedActions lists the actions that the caller may take now.
+	AllowedActions []string `json:"may" doc:"the actions that are the caller's to take now"`
 }
 
 // Section is one section of a View.
@@ -139,14 +139,14 @@ type Section struct {
 	ID    string     `json:"id"`
 	Title cases.Word `json:"title"`
 	Text
-	// Gap is the reason why this section prevents submission. It is empty if the section is complete.
-	Gap cases.Word `json:"gap,omitzero" doc:"what keeps the report from being submitted"`
+	// Incomplete is the reason why this section prevents submission. It is empty if the section is complete.
+	Incomplete cases.Word `json:"gap,omitzero" doc:"what keeps the report from being submitted"`
 }
 
 // Edit replaces the text of a section.
 type Edit struct {
-	Body string `json:"body" maxLength:"8000"`
-	Seen int    `json:"seen" doc:"the version that was edited"`
+	Body        string `json:"body" maxLength:"8000"`
+	BaseVersion int    `json:"seen" doc:"the version that was edited"`
 }
 
 // Request asks for an action.
@@ -156,6 +156,6 @@ type Request struct {
 	Reason string `json:"reason,omitempty" maxLength:"500" doc:"to return and correct"`
 	// Issuer applies to Submit. It is the issuing office that is printed under the masthead.
 	Issuer string `json:"issuer,omitempty" maxLength:"40" doc:"to submit: the office under the masthead"`
-	// Units applies to Submit. It adds the site's units as receivers, which lets them see each other's statistics.
-	Units bool `json:"units,omitempty" doc:"to submit: the site's units get it too, and so read of each other"`
+	// ToUnits applies to Submit. It adds the site's units as receivers, which lets them see each other's statistics.
+	ToUnits bool `json:"units,omitempty" doc:"to submit: the site's units get it too, and so read of each other"`
 }

@@ -131,7 +131,7 @@ func TestNobodyLosesText(t *testing.T) {
 			!slices.Equal(got, []string{"a", "b", "c", "common"}) {
 			t.Errorf("three at once have left %+v", text)
 		}
-		v := must(s.Write(t.Context(), staff("a"), id, "overview", Edit{Body: "{告敬}", Seen: text.Version}))
+		v := must(s.Write(t.Context(), staff("a"), id, "overview", Edit{Body: "{告敬}", BaseVersion: text.Version}))
 		if v.Sections[0].Body != "{告敬}" {
 			t.Errorf("who has seen it all cannot replace it: %+v", v.Sections[0])
 		}

@@ -111,7 +111,7 @@ func measureName(m string) string {
 	}[m]
 }
 
-const none = "–"
+const noValue = "–"
 
 // numbers returns the values of all placeholders that a text may use.
 func numbers(summary *stats.Summary) (list []Number) {
@@ -145,14 +145,14 @@ func numbers(summary *stats.Summary) (list []Number) {
 // percent formats a ratio, rounding down so that 100% means all.
 func percent(part, total int64) string {
 	if total == 0 {
-		return none
+		return noValue
 	}
 	return fmt.Sprintf("%.1f%%", float64(1000*part/total)/10)
 }
 
 func scoreText(score *int) string {
 	if score == nil {
-		return none
+		return noValue
 	}
 	return strconv.Itoa(*score)
 }
@@ -160,7 +160,7 @@ func scoreText(score *int) string {
 func durationText(m stats.Mean) string {
 	switch {
 	case m.Cases == 0:
-		return none
+		return noValue
 	case m.Minutes < 120:
 		return fmt.Sprintf("%.0f 分钟", math.Ceil(m.Minutes))
 	}
@@ -189,12 +189,12 @@ func (r *report) sections() (list []Section) {
 			s.Body = def.suggest(summary)
 		}
 		if unknown := placeholder.FindString(Fill(s.Body, numbers(summary))); unknown != "" {
-			s.Gap = cases.Word{
+			s.Incomplete = cases.Word{
 				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",
 				EN: fmt.Sprintf("%s in %q names no number", unknown, def.en),
 			}
 		} else if def.suggest == nil && strings.TrimSpace(s.Body) == "" {
-			s.Gap = cases.Word{ZH: "“" + def.zh + "”待填写", EN: fmt.Sprintf("%q is not written yet", def.en)}
+			s.Incomplete = cases.Word{ZH: "“" + def.zh + "”待填写", EN: fmt.Sprintf("%q is not written yet", def.en)}
 		}
 		list = append(list, s)
 	}

@@ -23,16 +23,16 @@ import (
 // Service manages a site's reports. All exported fields except Restored are required.
 type Service struct {
 	*stats.Counter
-	Name   string // display name of the site
-	Ledger *ledger.Handle
-	Sealer *gmcrypto.Sealer
-	Settle func(context.Context) // waits until this node has applied all committed commands
-	ActLog *acts.Log
-	Clock  *clockguard.Guard
-	Trust  assertion.Trust
-	Mask   func(string) string // masks text by the site's policy for outgoing data
-	Units  func() []cases.Unit
-	Sign   func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
+	Name        string // display name of the site
+	Ledger      *ledger.Handle
+	Sealer      *gmcrypto.Sealer
+	WaitApplied func(context.Context) // waits until this node has applied all committed commands
+	ActLog      *acts.Log
+	Clock       *clockguard.Guard
+	Trust       assertion.Trust
+	Mask        func(string) string // masks text by the site's policy for outgoing data
+	Units       func() []cases.Unit
+	Sign        func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
 	// called to record an issued report in the plan's register
 	OnIssued func(context.Context, Caller, Head)
 
@@ -121,7 +121,7 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 		Returned:    w.Returned,
 	}
 	v.Digest = r.document(time.Now()).Digest().String()
-	v.May = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
+	v.AllowedActions = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
 		func(a string) bool { return svc.checkAction(who, w, a) != nil })
 	v.Receivers, err = svc.receivers(who, w)
 	return v, err
@@ -234,7 +234,7 @@ func (svc *Service) Write(ctx context.Context, who Caller, id, sectionID string,
 	if err := svc.update(ctx, who, id, actionWrite, func(r *report) error {
 		old := r.Workflow.Texts[sectionID]
 		text := Text{Body: e.Body, Version: old.Version + 1, Who: who.Person, At: time.Now()}
-		if e.Seen != old.Version && e.Body != old.Body {
+		if e.BaseVersion != old.Version && e.Body != old.Body {
 			theirs := strings.Split(old.Body, "\n")
 			mine := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool {
 				return slices.Contains(theirs, p)

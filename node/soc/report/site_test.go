@@ -94,10 +94,10 @@ func newSite(t *testing.T, code identity.Site, ca, root *linktest.CA) *site {
 			Logger:  slog.New(slog.DiscardHandler),
 			Lasting: true,
 		},
-		Registers: &registers{},
-		Settle:    func(context.Context) {},
-		OnIssued:  func(context.Context, Caller, Head) {},
-		Mask:      strings.NewReplacer("13800138000", "138****8000").Replace,
+		Registers:   &registers{},
+		WaitApplied: func(context.Context) {},
+		OnIssued:    func(context.Context, Caller, Head) {},
+		Mask:        strings.NewReplacer("13800138000", "138****8000").Replace,
 		Units: func() []cases.Unit {
 			return []cases.Unit{{ID: "health", Name: "卫健局"}, {ID: "education", Name: "教育局"}}
 		},
@@ -135,10 +135,10 @@ func (s *site) draft() View {
 func (s *site) act(who Caller, seen View, action, refused string) View {
 	s.t.Helper()
 	v, err := s.Act(s.t.Context(), who, seen.ID, Request{
-		Action: action,
-		Digest: seen.Digest,
-		Reason: "数字有误",
-		Units:  true,
+		Action:  action,
+		Digest:  seen.Digest,
+		Reason:  "数字有误",
+		ToUnits: true,
 	})
 	if (err == nil) != (refused == "") || !strings.Contains(fmt.Sprint(err), refused) {
 		s.t.Fatalf("%s by %s: %v, want %q", action, who.Name, err, refused)

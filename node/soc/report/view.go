@@ -101,7 +101,7 @@ func (svc *Service) commit(ctx context.Context, action string, r *report, loaded
 		return fmt.Errorf("write the report %s: %w", c.ID, err)
 	}
 	_, err = svc.Ledger.ProposeJSON(ctx, KindWrite, c)
-	svc.Settle(ctx)
+	svc.WaitApplied(ctx)
 	return err
 }
 

@@ -85,8 +85,8 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, v)
 		}
-		may := make([]string, len(v.May))
-		for i, action := range v.May {
+		may := make([]string, len(v.AllowedActions))
+		for i, action := range v.AllowedActions {
 			may[i] = action
 			if f.T(action) != action { // the English name is still shown, because users type it
 				may[i] += "（" + f.T(action) + "）"
@@ -103,7 +103,7 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		}
 		for _, s := range v.Sections {
 			lines = append(lines, sectionName(f, &s),
-				cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()),
+				cmp.Or(api.Wording{ZH: s.Incomplete.ZH, EN: s.Incomplete.EN}.In(f.Env.Lang()),
 					strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
 		}
 		for _, s := range v.Steps {
@@ -164,7 +164,7 @@ replaced; what a person has written stays above the new text, unless you --repla
 							v.ID); err != nil {
 							return v, err
 						}
-						edit.Seen = s.Version
+						edit.BaseVersion = s.Version
 					}
 				}
 				return WriteReport(ctx, c, v.ID, f.Args[1], edit)
@@ -193,10 +193,10 @@ With submit, --issuer names the office under the masthead and --units sends it t
 					}
 				}
 				return ActOnReport(ctx, c, f.Args[0], periodic.Request{
-					Action: f.Args[1],
-					Reason: *reason,
-					Issuer: *issuer,
-					Units:  *units,
+					Action:  f.Args[1],
+					Reason:  *reason,
+					Issuer:  *issuer,
+					ToUnits: *units,
 				})
 			})
 		})
