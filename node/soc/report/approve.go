@@ -40,6 +40,7 @@ func (svc *Service) checkAction(who Caller, w *workflow, action string) error {
 		return refusal("要本人登录控制台签名", "a person signs it, in the console")
 	case action == Issue && !who.Leader:
 		return refusal("要由领导签发", "it takes the role leader to issue it")
+	// The first step is the submission.
 	case (action == Review || action == Issue) && w.Steps[0].Who.Name == who.Name:
 		return refusal("送审的人不能自己审签", "who has submitted it cannot approve it")
 	case (action == Review || action == Issue) && w.writtenBy(who.Name):

@@ -81,6 +81,7 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 	if err := svc.releaseExpiredEditions(ctx); err != nil {
 		svc.ActLog.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
 	}
+	// Wait until this node has applied the new acts.
 	svc.WaitApplied(ctx)
 	return nil
 }
@@ -115,6 +116,8 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 	var parts [partsMax][]byte
 	count := 0
 	for _, a := range slices.Backward(found[0]) { // the earliest act for each part wins
+		// Accept only acts from the issuing site with a valid header: Body[0] is the part number, and Body[1] the
+		// number of parts.
 		if a.Origin == edition.Home && len(a.Body) > 2 && a.Body[0] < a.Body[1] && a.Body[1] <= partsMax {
 			parts[a.Body[0]] = a.Body[2:]
 			count = int(a.Body[1])
@@ -173,6 +176,7 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	}
 	in.logPosition = after
 	for id, w := range in.reports {
+		// Forget a report whose edition has left the log.
 		if held, err := svc.ActLog.Holds(editionOf(id)); held || err != nil {
 			list = append(list, w)
 		} else {

@@ -109,6 +109,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 					return len(dir.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
 						len(dir.FiledAs(u.ID, directory.FiledResponder)) > 0
 				}),
+			// Faulty counts the incidents that were reported late or falsely, or not at all.
 			ratioIndicator("事件规范报告率", "Incidents reported properly", totals[stats.Incidents]-totals[stats.Faulty],
 				totals[stats.Incidents]),
 		}},

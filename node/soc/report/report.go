@@ -102,6 +102,8 @@ type report struct {
 	revision uint32 // revision in the table; 0 for a new report or another site's
 }
 
+// workflow is the part of a report that changes as it is edited and approved. Returned is the step that made it a draft
+// again.
 type workflow struct {
 	Head
 	Texts      map[string]Text        `json:"texts"` // by section

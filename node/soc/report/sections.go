@@ -121,7 +121,8 @@ func numbers(summary *stats.Summary) (list []Number) {
 	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
 			Number{
-				Name:  "高危以上漏洞",
+				Name: "高危以上漏洞",
+				// The first two levels are critical and high.
 				Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1]),
 			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}

@@ -168,6 +168,7 @@ func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, er
 	if err := svc.checkAction(who, &w, Recount); err != nil {
 		return View{}, err
 	}
+	// A report of this period may already exist, possibly under an ID that was marked after a restore.
 	id, err := svc.markedID(w.ID)
 	if err != nil {
 		return View{}, err
