@@ -85,17 +85,17 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, v)
 		}
-		may := make([]string, len(v.AllowedActions))
+		actions := make([]string, len(v.AllowedActions))
 		for i, action := range v.AllowedActions {
-			may[i] = action
+			actions[i] = action
 			if f.T(action) != action { // the English name is still shown, because users type it
-				may[i] += "（" + f.T(action) + "）"
+				actions[i] += "（" + f.T(action) + "）"
 			}
 		}
 		lines := []any{
 			"report", v.ID + "  " + v.Title.ZH,
 			"state", command.Word(v.State),
-			"you may", strings.Join(may, ", "),
+			"you may", strings.Join(actions, ", "),
 			"digest", v.Digest,
 		}
 		if v.Stats.Missing != nil {
