@@ -98,7 +98,7 @@ func TestDailyFirstAndAcceptanceReportsCarryTheirAttachments(t *testing.T) {
 			stats.Daily: {
 				{Name: cases.Word{ZH: "问题跟踪"}, Columns: []string{"问题描述"}, Rows: [][]string{{"日志中断"}}, Count: 3},
 			},
-			stats.First: {
+			stats.FirstAnalysis: {
 				{
 					Name:    cases.Word{ZH: "上线检查"},
 					Columns: wide,

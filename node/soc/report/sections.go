@@ -57,7 +57,7 @@ func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	days := p.From.Format("2006 年 1 月 2 日至 ") + p.To.Add(-1).Format("2006 年 1 月 2 日")
 	daysEN := p.From.Format(time.DateOnly) + " to " + p.To.Add(-1).Format(time.DateOnly)
 	switch cmp.Or(p.Purpose, p.Kind) {
-	case stats.First:
+	case stats.FirstAnalysis:
 		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
 	case stats.Acceptance:
 		return cases.Word{ZH: "项目验收报告（" + days + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"

@@ -21,10 +21,10 @@ import (
 
 // Counter computes statistics for a site and all sites below it.
 type Counter struct {
-	Site     identity.Site
-	Tree     *topology.Lineage
-	KeptDays int                    // retention of alerts
-	Sites    func() ([]Site, error) // this site and all below it
+	Site          identity.Site
+	Tree          *topology.Lineage
+	RetentionDays int                    // retention of alerts
+	Sites         func() ([]Site, error) // this site and all below it
 	// Ask runs a query across the tree of sites.
 	Ask   func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
@@ -280,7 +280,7 @@ func (t *tally) countAlerts(ctx context.Context) error {
 
 // retentionStart returns the time before which alerts may have expired.
 func (c *Counter) retentionStart() time.Time {
-	return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays)
+	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays)
 }
 
 // countKindsAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.

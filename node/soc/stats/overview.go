@@ -67,7 +67,7 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	}
 	from, to := p.previousRange(now.Until)
 	earlier := periodAt(p.Kind, from)
-	if p.Kind == Key {
+	if p.Kind == DayRange {
 		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
 	before, err := c.newTally(scope, earlier, to)

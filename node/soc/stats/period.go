@@ -11,18 +11,18 @@ import (
 
 // Kinds of periods.
 const (
-	Week  = "week"
-	Month = "month"
-	Half  = "half"
-	Year  = "year"
-	Key   = "key" // any range of days, such as a key protection period (重保)
+	Week     = "week"
+	Month    = "month"
+	Half     = "half"
+	Year     = "year"
+	DayRange = "key" // any range of days, such as a key protection period (重保)
 )
 
 // Purposes of a report on a range of days.
 const (
-	Daily      = "daily"  // one day, named 2026-12-26
-	First      = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
-	Acceptance = "accept" // the end of a contract, named in the same way
+	Daily         = "daily"  // one day, named 2026-12-26
+	FirstAnalysis = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
+	Acceptance    = "accept" // the end of a contract, named in the same way
 )
 
 // Period is a range of whole days in Beijing time.
@@ -68,10 +68,10 @@ func periodNamed(name string, now time.Time) Period {
 		from, err := time.ParseInLocation(time.DateOnly, first, Beijing())
 		to, errLast := time.ParseInLocation(time.DateOnly, last, Beijing())
 		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day ||
-			marked && purpose != First && purpose != Acceptance {
+			marked && purpose != FirstAnalysis && purpose != Acceptance {
 			return Period{}
 		}
-		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
+		return Period{Name: name, Kind: DayRange, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
 	// An error can be ignored: no period in the search below will match the name.
 	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
@@ -124,7 +124,7 @@ func periodAt(kind string, at time.Time) Period {
 // until, an equally long part of it.
 func (p Period) previousRange(until time.Time) (from, to time.Time) {
 	from = p.From.Add(-p.To.Sub(p.From))
-	if p.Kind != Key {
+	if p.Kind != DayRange {
 		from = periodAt(p.Kind, p.From.Add(-day)).From
 	}
 	to = from.Add(until.Sub(p.From))
