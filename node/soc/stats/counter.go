@@ -216,6 +216,7 @@ func (t *tally) add(r *cases.Row, measures []string) {
 		return
 	case r.Kind == cases.KindIncident:
 		t.Incidents = insertItem(t.Incidents, r)
+		// Detect, Respond and Close are the mean times to detect, to respond and to close.
 		t.Detect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
 		t.Pending = insertItem(t.Pending, r)
@@ -224,8 +225,9 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	t.Close.add(r.Opened, r.Closed)
 }
 
-// runQuery counts the alerts that match filter and applies the aggregation, if any. It adds the sites that did not
-// answer in full to t.Missing.
+// runQuery counts the alerts that match filter and applies the aggregation, if any. A wire.Figure describes an
+// aggregation, and the answer's Figures hold its results. runQuery adds the sites that did not answer in full to
+// t.Missing.
 func (t *tally) runQuery(
 	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
 ) (*query.Answer, error) {

@@ -77,6 +77,7 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(Incidents, incident)
 	count(levelOf(r), incident)
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
+	// Conduct counts the reports about the incident that were late, missing, false or withheld.
 	count(Faulty,
 		incident &&
 			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {
@@ -92,19 +93,20 @@ type Counts map[string]int64
 // Summary holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
 // state at the time of counting.
 type Summary struct {
-	Scope          string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
-	Period         Period    `json:"period"`
-	Until          time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
-	Total          Counts    `json:"total"`
-	PreviousAlerts int64     `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
-	Regions        []Row     `json:"regions"`
-	Units          []Row     `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
-	Days           []Value   `json:"days,omitempty" doc:"high and critical alerts"`
-	Kinds          []Value   `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
-	Incidents      []Item    `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
-	Pending        []Item    `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
-	Detect         Mean      `json:"detect" doc:"from the occurrence of an incident to its case"`
-	Respond        Mean      `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
+	Scope  string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
+	Period Period    `json:"period"`
+	Until  time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
+	Total  Counts    `json:"total"`
+	// PreviousAlerts counts the alerts in an equally long part of the previous period. It is 0 if they have expired.
+	PreviousAlerts int64   `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
+	Regions        []Row   `json:"regions"`
+	Units          []Row   `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
+	Days           []Value `json:"days,omitempty" doc:"high and critical alerts"`
+	Kinds          []Value `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
+	Incidents      []Item  `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
+	Pending        []Item  `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
+	Detect         Mean    `json:"detect" doc:"from the occurrence of an incident to its case"`
+	Respond        Mean    `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
 	// Close is the mean time from opening an incident or ticket to closing it.
 	Close         Mean     `json:"close" doc:"and to its closing"`
 	RetainedSince string   `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
