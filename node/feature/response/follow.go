@@ -62,7 +62,7 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 			target := targetOf(a, &g)
 			// A group triggers the rule if it is neither a false positive nor done, matches the rule, and yields an
 			// address that the rule may act on.
-			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone &&
+			if target != "" && g.State != triage.StateFalsePositive && g.State != triage.StateDone &&
 				a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
 				causes = append(causes, cause{
 					Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},

@@ -272,7 +272,7 @@ func TestIntelOfFindingsAndImportsGoesUp(t *testing.T) {
 
 		s.pass(time.Second)
 		sure(desk.Undo(ctx, desk.Caller(ctx), block))
-		decide(triage.False, triage.ID(evidence.Alert))
+		decide(triage.MarkFalsePositive, triage.ID(evidence.Alert))
 		sure(0, library.RemoveSource(ctx, "notice"))
 		city.intelAwait("440106 " + digest)
 		raise("decoy", "203.0.113.5", 1, "")

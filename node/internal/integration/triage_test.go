@@ -103,7 +103,7 @@ func TestACountyWorksWhileCutOffAndAllAgreeAfterwards(t *testing.T) {
 		above.does(triage.Take, ids["1"])
 		above.does(triage.Take, ids["2"])
 		below.does(triage.Take, ids["2"])
-		mistake := below.does(triage.False, ids["3"])
+		mistake := below.does(triage.MarkFalsePositive, ids["3"])
 		above.does(triage.Note, ids["3"])
 		below.does(triage.Take, ids["4"])
 		sure(below.desk.Undo(below.ctx, below.desk.Caller(below.ctx), mistake))
@@ -231,7 +231,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	}
 	once := matches()
 	marked := sure(triagemod.Triage(ctx, province.Client, triage.Decision{
-		Verb:     triage.False,
+		Verb:     triage.MarkFalsePositive,
 		Groups:   []triage.ID{attack.ID},
 		Text:     "our own exercise",
 		Suppress: "pair",

@@ -74,7 +74,7 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	}
 	out := Attacks{Attacks: []Attack{}, Partial: period.Partial}
 	attackOf := map[*Group]*correlate.Attack{}
-	passes := map[*correlate.Attack]bool{}
+	matchesFilter := map[*correlate.Attack]bool{}
 	for _, a := range correlated.attacks {
 		for _, i := range a.Findings {
 			attackOf[correlated.rows[i].group] = a
@@ -84,14 +84,14 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 		out.Groups = out.Groups + 1
 		out.Alerts = out.Alerts + g.Count
 		if a := attackOf[g]; a != nil {
-			passes[a] = true
+			matchesFilter[a] = true
 		} else {
 			out.Uncorrelated++
 		}
 	}); err != nil {
 		return Attacks{}, err
 	}
-	correlated.attacks = slices.DeleteFunc(correlated.attacks, func(a *correlate.Attack) bool { return !passes[a] })
+	correlated.attacks = slices.DeleteFunc(correlated.attacks, func(a *correlate.Attack) bool { return !matchesFilter[a] })
 	out.Total = len(correlated.attacks)
 	slices.SortStableFunc(correlated.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
@@ -132,7 +132,7 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 	ahead := svc.clockOffsets()
 	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
-		if state := statuses[i].current(now, g).State; state != StateFalse {
+		if state := statuses[i].current(now, g).State; state != StateFalsePositive {
 			correlated.rows = append(correlated.rows, row{g, statuses[i], state})
 			findings = append(findings, correlate.Finding{
 				Site:   string(g.Origin),

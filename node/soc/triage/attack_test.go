@@ -83,7 +83,7 @@ func TestTwoAttacksAtOnceStayApart(t *testing.T) {
 		}
 		steps := all.Attacks[0].Steps
 		must(o.Decide(t.Context(), chen, Decision{
-			Verb:   False,
+			Verb:   MarkFalsePositive,
 			Text:   "the backup",
 			Groups: []ID{steps[len(steps)-1].ID},
 		}))

@@ -55,7 +55,7 @@ func TestWhatABlockDrops(t *testing.T) {
 	f(shell, Decision{Verb: Isolate, Confirm: []string{stranger}}, "confirm 10.0.0.1 portal")
 	f(shell, Decision{Verb: Isolate, Confirm: []string{"::ffff:10.0.0.1"}}, "drops "+portal)
 	g, course, err := o.Group(t.Context(), shell)
-	if err != nil || g.BlockedAddress != stranger || g.Isolated.IsZero() {
+	if err != nil || g.BlockedAddress != stranger || g.IsolatedUntil.IsZero() {
 		t.Errorf("%+v, %v", g.Status, err)
 	}
 	if d, line := lineOf(county,
@@ -88,7 +88,7 @@ func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
 		},
 	})
 	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal ||
-		c.status.Blocked.IsZero() {
+		c.status.BlockedUntil.IsZero() {
 		t.Errorf("%s, %+v", line, c.status)
 	}
 }
@@ -125,7 +125,7 @@ func TestWhatFollowsRaisesAnAttempt(t *testing.T) {
 		if all := must(o.Attacks(ctx, chen, Filter{})); all.Attacks[0].Outcome != alert.OutcomeSucceeded {
 			t.Errorf("%+v", all)
 		}
-		must(o.Decide(ctx, chen, Decision{Verb: False, Groups: []ID{back}, Text: "an update"}))
+		must(o.Decide(ctx, chen, Decision{Verb: MarkFalsePositive, Groups: []ID{back}, Text: "an update"}))
 		expect(exploit, alert.OutcomeAttempt)
 	})
 }

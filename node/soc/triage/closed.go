@@ -70,7 +70,7 @@ func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 		case a.Undone:
 		case a.Verb == Close && h.status.State == StateDone:
 			return a.At.Add(-foldWindow)
-		case a.Verb == False && h.status.State == StateFalse:
+		case a.Verb == MarkFalsePositive && h.status.State == StateFalsePositive:
 			// New alerts do not reopen a false positive, so the group's whole day is resolved.
 			began, _ := id.dayStart()
 			return later(a.At, began.Add(day))

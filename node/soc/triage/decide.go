@@ -23,7 +23,7 @@ type Decision struct {
 	Verb   Verb   `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
 	Groups []ID   `json:"groups" minItems:"1" maxItems:"500"`
 	Text   string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
-	// To is the recipient for Hand: a user of this site, or a site that can see the group.
+	// To is the recipient for HandOver: a user of this site, or a site that can see the group.
 	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
 	// Suppress applies to False. It also silences the rule at the group's site, for this source and target ("pair") or
 	// for only one of them.
@@ -104,12 +104,12 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 		return err
 	}
 	switch {
-	case decision.Text == "" && (decision.Verb == False || decision.Verb == Note):
+	case decision.Text == "" && (decision.Verb == MarkFalsePositive || decision.Verb == Note):
 		return fmt.Errorf("%w: %q needs a text", ErrInvalid, decision.Verb)
-	case decision.Suppress != "" && decision.Verb != False:
+	case decision.Suppress != "" && decision.Verb != MarkFalsePositive:
 		return fmt.Errorf("%w: only alerts marked as false positives can be suppressed", ErrInvalid)
-	case (decision.To != nil) != (decision.Verb == Hand):
-		return fmt.Errorf("%w: %q requires a recipient, and no other action takes one", ErrInvalid, Hand)
+	case (decision.To != nil) != (decision.Verb == HandOver):
+		return fmt.Errorf("%w: %q requires a recipient, and no other action takes one", ErrInvalid, HandOver)
 	case decision.To == nil:
 		return nil
 	case decision.To.Name == "":
@@ -156,7 +156,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		decision.Verb == Reopen && s.State == StateOpen,
 		decision.Verb == Close && s.State == StateDone:
 		return nil, nil
-	case decision.Verb == Hand && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):
+	case decision.Verb == HandOver && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, g.Origin)
 	case decision.Verb == Close:
 		action.UpTo = g.Last
@@ -169,7 +169,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		// The block or isolation is already in force, and no new duration was requested.
 		if decision.Hours == 0 &&
 			(decision.Verb == Block && s.BlockedAddress == address ||
-				decision.Verb == Isolate && !s.Isolated.IsZero() && decision.Address == "") {
+				decision.Verb == Isolate && !s.IsolatedUntil.IsZero() && decision.Address == "") {
 			return nil, nil
 		}
 		if refusal := svc.checkConfirmation(decision, g, address); refusal != nil {

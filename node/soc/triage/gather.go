@@ -62,12 +62,12 @@ type recentGroups struct {
 	size    atomic.Int64 // len(groups), readable without mu
 	evicted atomic.Uint64
 
-	mu     sync.Mutex
-	groups map[ID]*Group
-	list   []*Group  // the same groups in allocation order; iterating in map order is several times slower
-	free   []int     // 1-based indexes of the empty slots in list, the lowest last
-	since  time.Time // start of the first day held
-	missed time.Time // alerts up to this time may have been dropped for lack of capacity
+	mu         sync.Mutex
+	groups     map[ID]*Group
+	list       []*Group  // the same groups in allocation order; iterating in map order is several times slower
+	free       []int     // 1-based indexes of the empty slots in list, the lowest last
+	since      time.Time // start of the first day held
+	missedUpTo time.Time // alerts up to this time may have been dropped for lack of capacity
 }
 
 // catchUp reads new alerts and returns the horizon: groups may lack alerts older than that.
@@ -79,11 +79,11 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		r.rebuildFreeList()
 	} else if since.Before(r.since) { // The clock was set back, so start over.
 		r.since = since
-		r.missed = time.Time{}
+		r.missedUpTo = time.Time{}
 		clear(r.groups)
 		r.rebuildFreeList()
 	}
-	missed, err := r.alerts.Fresh(ctx, r.since, func(part *Group) {
+	missed, err := r.alerts.ReadNew(ctx, r.since, func(part *Group) {
 		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.place is the 1-based
 		// slot index.
 		if before, after := addPart(r.groups, part); before != nil {
@@ -102,8 +102,8 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		}
 	})
 	r.size.Store(int64(len(r.groups)))
-	r.missed = later(r.missed, missed)
-	return later(r.since, r.missed), err
+	r.missedUpTo = later(r.missedUpTo, missed)
+	return later(r.since, r.missedUpTo), err
 }
 
 // rebuildFreeList frees the places of deleted groups. The other groups keep their places, because readers share them.
@@ -146,7 +146,7 @@ func (r *recentGroups) evict() {
 	for _, g := range slices.Concat(ranks...)[r.maxGroups*9/10:] {
 		delete(r.groups, g.ID)
 		r.evicted.Add(1)
-		r.missed = later(r.missed, g.Received)
+		r.missedUpTo = later(r.missedUpTo, g.Received)
 	}
 }
 

@@ -16,12 +16,12 @@ type Verb string
 
 // Verbs.
 const (
-	Take   Verb = "take"
-	Hand   Verb = "hand"  // hand over to a person or a site
-	False  Verb = "false" // mark as a false positive; with an order, suppress similar alerts
-	Close  Verb = "close"
-	Reopen Verb = "reopen"
-	Block  Verb = "block" // block the attacker; also takes an unassigned group
+	Take              Verb = "take"
+	HandOver          Verb = "hand"  // hand over to a person or a site
+	MarkFalsePositive Verb = "false" // mark as a false positive; with an order, suppress similar alerts
+	Close             Verb = "close"
+	Reopen            Verb = "reopen"
+	Block             Verb = "block" // block the attacker; also takes an unassigned group
 	// Isolate cuts the victim off the network. It appears only in decisions: it is recorded as a Block act with the
 	// Isolate flag, so that older nodes carry it out too.
 	Isolate Verb = "isolate"
@@ -34,11 +34,11 @@ type State string
 
 // States.
 const (
-	StateOpen   State = "open"
-	StateTaken  State = "taken"
-	StateHanded State = "handed" // handed over and not taken yet
-	StateFalse  State = "false"
-	StateDone   State = "done"
+	StateOpen          State = "open"
+	StateTaken         State = "taken"
+	StateHanded        State = "handed" // handed over and not taken yet
+	StateFalsePositive State = "false"
+	StateDone          State = "done"
 )
 
 // Person is a user at a site. An empty Name means anyone on duty there.
@@ -98,14 +98,14 @@ type Act struct {
 type Status struct {
 	State State `json:"state" enum:"open,taken,handed,false,done"`
 	// Holder is the assignee: the person who took the group, was handed it or ended it.
-	Holder  *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
-	Blocked time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
+	Holder       *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
+	BlockedUntil time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
 	// BlockedAddress is the blocked address. If there are several, it is the one whose block ends last.
 	BlockedAddress string    `json:"blocked_address,omitempty" doc:"which; of several, the one that is blocked longest"`
-	Isolated       time.Time `json:"isolated,omitzero" doc:"until when its victim is to be cut off"`
-	// Suppressed is the time until which similar alerts are suppressed.
-	Suppressed time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
-	Acts       int       `json:"acts,omitempty"`
+	IsolatedUntil  time.Time `json:"isolated,omitzero" doc:"until when its victim is to be cut off"`
+	// SuppressedUntil is the time until which similar alerts are suppressed.
+	SuppressedUntil time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
+	Acts            int       `json:"acts,omitempty"`
 
 	upTo      time.Time
 	upToCount uint64
@@ -122,15 +122,15 @@ func (s *Status) current(now time.Time, g *Group) Status {
 		out.State = StateOpen
 		out.Holder = nil
 	}
-	if s.Blocked.Before(now) {
-		out.Blocked = time.Time{}
+	if s.BlockedUntil.Before(now) {
+		out.BlockedUntil = time.Time{}
 		out.BlockedAddress = ""
 	}
-	if s.Isolated.Before(now) {
-		out.Isolated = time.Time{}
+	if s.IsolatedUntil.Before(now) {
+		out.IsolatedUntil = time.Time{}
 	}
-	if s.Suppressed.Before(now) {
-		out.Suppressed = time.Time{}
+	if s.SuppressedUntil.Before(now) {
+		out.SuppressedUntil = time.Time{}
 	}
 	return out
 }
@@ -192,13 +192,13 @@ func (s *Status) apply(a *Act) {
 		if !a.Preempted {
 			s.State, s.Holder = StateTaken, &by
 		}
-	case Hand:
+	case HandOver:
 		if a.To != nil {
 			s.State = StateHanded
 			s.Holder = a.To
 		}
-	case False:
-		s.State, s.Holder, s.Suppressed = StateFalse, &by, a.Order.maxUntil(s.Suppressed)
+	case MarkFalsePositive:
+		s.State, s.Holder, s.SuppressedUntil = StateFalsePositive, &by, a.Order.maxUntil(s.SuppressedUntil)
 	case Close:
 		s.State, s.Holder, s.upTo, s.upToCount = StateDone, &by, a.UpTo, a.Count
 	case Reopen:
@@ -206,9 +206,9 @@ func (s *Status) apply(a *Act) {
 		s.Holder = nil
 	case Block:
 		if a.Isolate {
-			s.Isolated = a.Order.maxUntil(s.Isolated)
-		} else if a.Order != nil && !a.Order.Until.Before(s.Blocked) {
-			s.Blocked = a.Order.Until
+			s.IsolatedUntil = a.Order.maxUntil(s.IsolatedUntil)
+		} else if a.Order != nil && !a.Order.Until.Before(s.BlockedUntil) {
+			s.BlockedUntil = a.Order.Until
 			s.BlockedAddress = a.Order.Source
 		}
 		if s.State == StateOpen {

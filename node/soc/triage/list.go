@@ -167,11 +167,11 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 		return nil, out, err
 	}
 	if f.Attack != "" {
-		j, err := svc.correlate(groups, now)
+		correlated, err := svc.correlate(groups, now)
 		if err != nil {
 			return nil, out, err
 		}
-		groups = j.groupsInSameAttack(f.Attack)
+		groups = correlated.groupsInSameAttack(f.Attack)
 	}
 	span := out.To.Sub(out.From)
 	step := max(span/histogramBars, time.Second)
@@ -230,8 +230,8 @@ func (svc *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, 
 	if f.After != "" {
 		return Matches{}, errNoPages
 	}
-	rows, l, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
-	out := Matches{Groups: []ID{}, Total: l.Total, Limit: MatchesMax, Partial: l.Partial}
+	rows, listing, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
+	out := Matches{Groups: []ID{}, Total: listing.Total, Limit: MatchesMax, Partial: listing.Partial}
 	if len(rows) <= MatchesMax {
 		for _, r := range rows {
 			out.Groups = append(out.Groups, r.group.ID)

@@ -76,7 +76,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
 		s := statuses[i].current(now, g)
-		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.count(g, s.State) {
+		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.countAndMatch(g, s.State) {
 			rows = append(rows, row{g, statuses[i], s.State})
 			onMatch(g)
 		}
@@ -158,9 +158,9 @@ func newFacets(f *Filter) *facets {
 	return all
 }
 
-// count reports whether a group matches all facets. It counts the group in each facet for which it matches all the
+// countAndMatch reports whether a group matches all facets. It counts the group in each facet for which it matches all the
 // others.
-func (f *facets) count(g *Group, state State) bool {
+func (f *facets) countAndMatch(g *Group, state State) bool {
 	values := [...]string{
 		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
 		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),

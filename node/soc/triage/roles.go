@@ -105,7 +105,7 @@ func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 	}
 	proofs := map[pair][]*Group{}
 	for i, g := range candidates {
-		if s := statuses[i]; (s == nil || s.State != StateFalse) && len(proofs[g.pair()]) < proofsMax {
+		if s := statuses[i]; (s == nil || s.State != StateFalsePositive) && len(proofs[g.pair()]) < proofsMax {
 			proofs[g.pair()] = append(proofs[g.pair()], g)
 		}
 	}

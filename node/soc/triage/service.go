@@ -18,10 +18,10 @@ var ErrUnknown = errors.New("there is no such group of alerts at this site")
 // Alerts provides the alerts of a site and its subtree. Both methods pass partial groups, without ID and status, to a
 // callback, which takes ownership of them.
 type Alerts interface {
-	// Fresh reports each alert that was committed after the last call and not before since. If there are too many, it
+	// ReadNew reports each alert that was committed after the last call and not before since. If there are too many, it
 	// skips the oldest and returns the time up to which it skipped. If since moves back, it starts over. Calls are
 	// never concurrent.
-	Fresh(ctx context.Context, since time.Time, visit func(*Group)) (missed time.Time, err error)
+	ReadNew(ctx context.Context, since time.Time, visit func(*Group)) (missed time.Time, err error)
 	// Stored reports up to limit of the newest groups that were raised within a scope. The period covers whole days.
 	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
 }

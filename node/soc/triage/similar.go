@@ -96,7 +96,7 @@ func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
 	now := time.Now()
 	rows := make([]row, 0, len(all))
 	for i, other := range all {
-		if state := statuses[i].current(now, other).State; state != StateFalse {
+		if state := statuses[i].current(now, other).State; state != StateFalsePositive {
 			rows = append(rows, row{group: other, status: statuses[i], state: state})
 		}
 	}

@@ -62,7 +62,7 @@ func TestSimilarPayloadsAndToolsRelateSources(t *testing.T) {
 	similar(scanner, "203.0.113.2 toolsqlmap")
 	similar(nameless, "192.0.2.2 rules")
 	similar(file, "192.0.2.6 toolyara:Shell")
-	must(o.Decide(t.Context(), chen, Decision{Verb: False, Text: "our own test", Groups: []ID{twin}}))
+	must(o.Decide(t.Context(), chen, Decision{Verb: MarkFalsePositive, Text: "our own test", Groups: []ID{twin}}))
 	similar(dropper, "198.51.100.2 payload")
 
 	for i := range 100 {

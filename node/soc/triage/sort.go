@@ -92,7 +92,7 @@ var (
 	}
 	bucketSorts         = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
 	descendingByDefault = []string{"time", "level", "count", "outcome", "groups", "open"}
-	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalse}
+	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
 )
 
 func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {

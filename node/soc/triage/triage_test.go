@@ -77,7 +77,7 @@ func (o *office) raise(site identity.Site, level int, source string) ID {
 	return g.ComputeID()
 }
 
-func (o *office) Fresh(_ context.Context, _ time.Time, show func(*Group)) (time.Time, error) {
+func (o *office) ReadNew(_ context.Context, _ time.Time, show func(*Group)) (time.Time, error) {
 	for _, g := range o.alerts[o.shown:] {
 		o.shown++
 		show(&g)
@@ -136,15 +136,15 @@ func TestAGroupFromOpenToDoneAndBack(t *testing.T) {
 		do(lin, Decision{Verb: Close}, "held", "taken chen@440100 0")
 		do(lin, Decision{Verb: Note, Text: "seen before"}, "", "taken chen@440100 0")
 		must(o.Undo(ctx, lin, do(lin, Decision{Verb: Take, Override: true}, "", "taken lin@440100 0")))
-		do(chen, Decision{Verb: Hand, To: &Person{Site: sibling}}, "site", "taken chen@440100 0")
-		do(chen, Decision{Verb: Hand, To: &Person{Name: "lin"}}, "", "handed lin@440100 1")
+		do(chen, Decision{Verb: HandOver, To: &Person{Site: sibling}}, "site", "taken chen@440100 0")
+		do(chen, Decision{Verb: HandOver, To: &Person{Name: "lin"}}, "", "handed lin@440100 1")
 		do(lin, Decision{Verb: Close}, "", "done lin@440100 0")
 		o.raise(county, 1, "127.0.0.1") // late, and no newer
 		expect("open <nil> 1")
 		for _, d := range []Decision{
-			{Verb: False, Text: " "},
-			{Verb: Hand},
-			{Verb: Hand, To: &Person{Name: "nobody"}},
+			{Verb: MarkFalsePositive, Text: " "},
+			{Verb: HandOver},
+			{Verb: HandOver, To: &Person{Name: "nobody"}},
 			{Verb: Take, Suppress: "pair"},
 		} {
 			if _, err := o.Decide(ctx, chen, d); !errors.Is(err, ErrInvalid) {
@@ -193,7 +193,7 @@ func TestOrdersComeAndGo(t *testing.T) {
 		}
 		ids := []ID{o.raise(county, 1, "192.0.2.1")}
 		must(o.Decide(ctx, chen, Decision{Verb: Block, Groups: ids, Hours: 1}))
-		marked := must(o.Decide(ctx, chen, Decision{Verb: False, Groups: ids, Text: "ours", Suppress: "source"}))
+		marked := must(o.Decide(ctx, chen, Decision{Verb: MarkFalsePositive, Groups: ids, Text: "ours", Suppress: "source"}))
 		expect(policy.KindSuppress, "site=440106 detector=signature rule=7 source=192.0.2.1 until=2000-01-31T00:00:00Z")
 		must(o.Undo(ctx, lin, marked.Done))
 		expect(policy.KindSuppress, "")
@@ -336,7 +336,7 @@ func FuzzDerive(f *testing.F) {
 			{ID: "b", Origin: county, Body: body},
 			{ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)},
 		})
-		if _, err := json.Marshal(c.acts); err != nil || c.status.Blocked.Year() < 2099 ||
+		if _, err := json.Marshal(c.acts); err != nil || c.status.BlockedUntil.Year() < 2099 ||
 			c.find("b") != nil && c.find("b").By.Site != county {
 			t.Errorf("%+v, %v", c.acts, err)
 		}

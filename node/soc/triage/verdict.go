@@ -9,10 +9,10 @@ import (
 
 // Verdict is the analysts' current assessment of a group.
 type Verdict struct {
-	Group   ID
-	At      time.Time // time of its last act
-	False   bool
-	Blocked string // the address that this site blocked for the group, unless that was undone
+	Group         ID
+	At            time.Time // time of its last act
+	FalsePositive bool
+	Blocked       string // the address that this site blocked for the group, unless that was undone
 }
 
 // Changed returns a channel that is closed at the next act.
@@ -35,7 +35,7 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 			return nil, after, err
 		}
 		hist := deriveHistory(read[0])
-		v := Verdict{Group: idOf(c), False: hist.status != nil && hist.status.State == StateFalse}
+		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
 			v.At = later(v.At, a.At)
 			if a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil && a.By.Site == svc.cfg.Log.Site {

@@ -66,7 +66,7 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 // firstResponseTime returns when a user first took responsibility for a group. A note or a handover does not count.
 func (h history) firstResponseTime() (time.Time, bool) {
 	for _, a := range h.acts {
-		if !a.Undone && slices.Contains([]Verb{Take, False, Close, Block}, a.Verb) {
+		if !a.Undone && slices.Contains([]Verb{Take, MarkFalsePositive, Close, Block}, a.Verb) {
 			return a.At, true
 		}
 	}

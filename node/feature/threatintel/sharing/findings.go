@@ -211,11 +211,11 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			// shared automatically for a block that has been lifted. Otherwise a false positive may concern an
 			// automatic finding from another group, and a block may be a new finding.
 			if o := sharedByGroup[v.Group]; o != nil &&
-				(v.False && !v.At.Before(o.Since) ||
+				(v.FalsePositive && !v.At.Before(o.Since) ||
 					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser) {
-				e.withdraw(o.ID, v.False)
-			} else if v.False && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
-				!v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
+				e.withdraw(o.ID, v.FalsePositive)
+			} else if v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
+				!v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
 				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
 			}
 		}
@@ -235,7 +235,7 @@ func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard f
 	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
 	switch {
 	case notShareable != nil:
-	case v.False: // another group of the same ongoing finding
+	case v.FalsePositive: // another group of the same ongoing finding
 		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) &&
 			old.Item.Evidence.Basis == BasisOf(g.Detector) {
 			e.withdraw(old.ID, true)
@@ -256,7 +256,7 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 		return "", fmt.Errorf("%w: %w", docstore.ErrUnknown, err)
 	case err != nil:
 		return "", err
-	case g.State == triage.StateFalse:
+	case g.State == triage.StateFalsePositive:
 		return "", docstore.Invalidf("these alerts are marked as false positives")
 	case g.Detector == alert.Intel:
 		return "", docstore.Invalidf(

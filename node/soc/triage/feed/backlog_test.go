@@ -62,7 +62,7 @@ func TestABacklogBeyondTheLimitLosesItsOldestAlerts(t *testing.T) {
 		})),
 	}
 	var rules []string
-	missed := must(f.Fresh(t.Context(), time.Unix(0, 0), func(g *triage.Group) {
+	missed := must(f.ReadNew(t.Context(), time.Unix(0, 0), func(g *triage.Group) {
 		if reading, _ := f.Backlog(); reading != 2 {
 			t.Errorf("%d are being read", reading)
 		}

@@ -48,7 +48,7 @@ type Feed struct {
 	Node    string              // this node's name in the store, as site/node
 	Unseal  func(string) string // decrypts a value that the store keeps encrypted
 
-	BacklogMax int // alerts that Fresh reads at once; 0: the default
+	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 
 	next  records.Position
 	since time.Time
@@ -160,9 +160,9 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed tim
 	return missed, nil
 }
 
-// Fresh implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
+// ReadNew implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
 // sender's oldest alerts.
-func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
+func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
 	if since.Before(f.since) {
 		f.next = records.Position{}
 	}
@@ -221,7 +221,7 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	return missed, err
 }
 
-// Backlog returns how many alerts Fresh is reading, and how many it has skipped and left to the event store. It is safe
+// Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is safe
 // for concurrent use.
 func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 

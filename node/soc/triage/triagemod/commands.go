@@ -225,7 +225,7 @@ func describeAction(e command.Env, a *triage.Act) string {
 	switch {
 	case a.To != nil:
 		s += e.Sprintf(" to %s", a.To)
-	case a.Order != nil && a.Verb == triage.False:
+	case a.Order != nil && a.Verb == triage.MarkFalsePositive:
 		s += e.Sprintf(", suppressed until %s", command.FormatTime(a.Order.Until))
 	case a.Order != nil && a.Isolate:
 		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
