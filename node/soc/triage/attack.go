@@ -129,6 +129,7 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 		return correlated, err
 	}
 	findings := make([]correlate.Finding, 0, len(groups))
+	// ahead holds how far each site's clock is ahead of this one's, so that all findings use the same clock.
 	ahead := svc.clockOffsets()
 	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {

@@ -44,6 +44,8 @@ func (g *Group) keyAtSite(value string) bucketKey {
 	return bucketKey{string(g.Origin), value}
 }
 
+// keyOfHost returns the key of a host. A public address is global, whereas a private address or a name is scoped to the
+// group's site.
 func (g *Group) keyOfHost(host string) bucketKey {
 	if host == "" {
 		return bucketKey{}

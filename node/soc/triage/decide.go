@@ -32,11 +32,13 @@ type Decision struct {
 	Override bool   `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
 	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
 	// for Isolate.
-	Address string   `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
+	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
+	// Confirm lists the site's own addresses that the user agrees to block or isolate. Any other own address is refused
+	// with the code "confirm".
 	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
-// CreatesOrder reports whether the decision results in a block or a suppression, which is issued as a policy.
+// CreatesOrder reports whether the decision results in an order: a block or a suppression, which is issued as a policy.
 func (d Decision) CreatesOrder() bool { return d.Verb.blocksAddress() || d.Suppress != "" }
 
 // Default durations of orders.
@@ -152,6 +154,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
+	// The group is already in the requested state.
 	case decision.Verb == Take && s.State == StateTaken && !action.Override,
 		decision.Verb == Reopen && s.State == StateOpen,
 		decision.Verb == Close && s.State == StateDone:

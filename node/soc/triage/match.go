@@ -11,12 +11,13 @@ import (
 	"unicode/utf8"
 )
 
-// matcher applies the parts of a filter other than scope, time and attack, and counts facets as it goes.
+// matcher applies a filter to groups of alerts, and counts facets as it goes. The caller applies the filter's scope,
+// its time range and its restriction to one correlated attack.
 type matcher struct {
 	me     Person
 	filter *Filter
 	terms  []termMatcher
-	bucket func(*Group) bool // nil: any
+	bucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
 	source netip.Prefix      // zero: any
 	target netip.Prefix
 	facets *facets
@@ -64,6 +65,8 @@ func inNetwork(network netip.Prefix, address string) bool {
 func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
 	systemOf := svc.systemFinder()
+	// First drop the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
+	// business system.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
 			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) ||
@@ -112,8 +115,8 @@ func appendLower(b []byte, s string) []byte {
 	return b
 }
 
-// facets holds the fields that a list can be filtered and counted by. newFacets and count must list them in the same
-// order.
+// facets holds the fields that a list can be filtered and counted by. newFacets and countAndMatch must list them in the
+// same order.
 type facets [10]facet
 
 type facet struct {
@@ -158,8 +161,8 @@ func newFacets(f *Filter) *facets {
 	return all
 }
 
-// countAndMatch reports whether a group matches all facets. It counts the group in each facet for which it matches all the
-// others.
+// countAndMatch reports whether a group matches all facets. It counts the group in each facet for which it matches all
+// the others.
 func (f *facets) countAndMatch(g *Group, state State) bool {
 	values := [...]string{
 		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,

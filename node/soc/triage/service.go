@@ -82,6 +82,7 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	if err != nil {
 		return Group{}, nil, err
 	}
+	// Another group between the same attacker and victim may show that this attempt succeeded.
 	if one := []*Group{found}; found.canStillSucceed() {
 		among, err := svc.possibleProofs(ctx, found)
 		if err == nil {

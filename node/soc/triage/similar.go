@@ -150,6 +150,7 @@ func bestMatches(g *Group, rows []row) []resemblance {
 			found.similarity = payload.Similarity(&theirs)
 		}
 		switch {
+		// SimilarFrom is the lowest percentage that counts as similar.
 		case found.similarity >= correlate.SimilarFrom:
 			found.reason = ByPayload
 		case tool != "" && r.group.tool(byTitle) == tool:
