@@ -97,6 +97,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
+	// Use the alert's own time if it precedes the detection by a plausible delay.
 	if late := a.Detected.Sub(a.When()); late > 0 && late < maxDetectionDelay {
 		g.Last = a.Time
 	}
