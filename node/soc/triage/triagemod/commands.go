@@ -310,8 +310,8 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err != nil {
 				return err
 			}
-			if dropped := addressesOf(out.Done); dropped != "" {
-				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(dropped))
+			if blocked := addressesOf(out.Done); blocked != "" {
+				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(blocked))
 			}
 			return printOutcome(e, f, out)
 		},

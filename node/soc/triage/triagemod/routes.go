@@ -143,11 +143,11 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "What waits for a person; who may not read alerts gets the numbers",
 	},
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
-			w, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
+			waiting, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
-				w.First = []triage.Group{}
+				waiting.First = []triage.Group{}
 			}
-			return w, err
+			return waiting, err
 		})
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
