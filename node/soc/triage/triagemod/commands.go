@@ -77,6 +77,7 @@ NET is an address or a network. --system takes a business system of the director
 				return err
 			}
 			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
+			// Partial is the time before which the list is incomplete.
 			if !list.Partial.IsZero() {
 				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n",
 					command.FormatTime(list.Partial))
@@ -167,6 +168,7 @@ func groupTitle(e command.Env, g *triage.Group) string {
 }
 
 func formatStatus(e command.Env, s triage.Status) string {
+	// Holder is the analyst to whom the group is assigned.
 	if s.Holder == nil {
 		return e.T(string(s.State))
 	}
@@ -220,6 +222,8 @@ func triageShowCommand() command.Command {
 	}
 }
 
+// describeAction formats an analyst's action as one line. Its Order, if set, is the block, isolation or suppression
+// that it caused.
 func describeAction(e command.Env, a *triage.Act) string {
 	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
@@ -414,6 +418,8 @@ The audit logs of both sites record who asked, and why.
 	}
 }
 
+// groupOutcome describes whether the attack succeeded, and names the later activity from which that was inferred, if
+// any.
 func groupOutcome(e command.Env, g triage.Group) string {
 	g.Outcome = alert.Outcome(e.T(string(g.Outcome)))
 	if g.OutcomeFrom != "" {

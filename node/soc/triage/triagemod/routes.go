@@ -46,7 +46,8 @@ const (
 type AlertGroup struct {
 	Group triage.Group `json:"group"`
 	// Acts are the analysts' actions on the group at every level of the site tree, oldest first.
-	Acts  []triage.Act     `json:"acts" doc:"of all tiers, the oldest first"`
+	Acts []triage.Act `json:"acts" doc:"of all tiers, the oldest first"`
+	// Alert is the requested alert, or else the group's newest. It is nil if the ledger no longer has it.
 	Alert *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
 	// Parent is the code of this site's parent site.
 	Parent string `json:"parent,omitempty" doc:"of this site"`
@@ -145,6 +146,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
 			waiting, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
+				// A caller who may not read alerts gets only the counts, without the listed groups.
 				waiting.First = []triage.Group{}
 			}
 			return waiting, err

@@ -124,6 +124,7 @@ func (ad *Adapter) people() ([]triage.Person, error) {
 	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
+		// Keep the accounts that have the right, are not disabled and have not expired.
 		if a.HasRight(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
 			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.FullName})
 		}
@@ -154,6 +155,7 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 func (ad *Adapter) owner(site identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(site, address)
 	asset = registered.Name
+	// The address is the site's own if the directory assigns it to a unit, an organisation that the site looks after.
 	own = registered.Unit != ""
 	if a, err := netip.ParseAddr(address); err == nil && site == ad.m.Site {
 		listed, _ := ad.m.enrich.Assets.Find(a)
@@ -175,7 +177,8 @@ func (m *Module) runOrders(ctx context.Context) error {
 	return orders.Run(ctx)
 }
 
-// Open returns a group with one of its alerts: the one that id names, or the newest.
+// Open returns a group with one of its alerts: the one that id names, or the newest. id is the ID of a group or of an
+// alert.
 func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
 	out.Parent = ad.m.Parent().GetSite()
 	if record, parseErr := journal.ParseID(id); parseErr == nil {
