@@ -59,9 +59,9 @@ type Index struct {
 	nextUpdate chan struct{} // closed at the end of the first update that begins from now on
 
 	// Only Run changes these, and it may read them without the lock.
-	mu      sync.RWMutex
-	store   *store
-	missing bool // the last update could not read everything
+	mu         sync.RWMutex
+	store      *store
+	incomplete bool // the last update could not read everything
 }
 
 // New returns an empty Index, which Run fills.
@@ -96,7 +96,7 @@ func (in *Index) Run(ctx context.Context) error {
 		failing = err != nil
 
 		in.mu.Lock()
-		in.missing = failing || in.source.Unread() > 0
+		in.incomplete = failing || in.source.Unread() > 0
 		in.mu.Unlock()
 		close(done)
 		in.awaitWork(ctx, changed)

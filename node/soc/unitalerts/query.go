@@ -37,7 +37,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 		return api.OwnAlerts{}, err
 	}
 	since := time.Now().Add(-window).UTC()
-	page := api.OwnAlerts{Networks: listClaims(ownership, q.Owners), Alerts: []api.OwnAlert{}, Days: Days, Since: since}
+	page := api.OwnAlerts{Networks: listNetworks(ownership, q.Owners), Alerts: []api.OwnAlert{}, Days: Days, Since: since}
 	if len(page.Networks) == 0 {
 		return page, nil
 	}
@@ -46,7 +46,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	defer in.mu.RUnlock()
 	// If the store has yet to follow a change of the directory, its lists may hold alerts that now belong to others.
 	outdated := !ownership.Equal(in.store.ownership)
-	page.Partial = !upToDate || outdated || in.missing
+	page.Partial = !upToDate || outdated || in.incomplete
 
 	search := parseSearch(q.Search)
 	newest := selection{limit: q.Limit + 1} // one more shows whether a page follows
@@ -85,7 +85,7 @@ func (e *entry) belongsToAny(ownership *directory.Ownership, owners []directory.
 	return ownership.BelongsToAny(e.source, owners) || ownership.BelongsToAny(e.target, owners)
 }
 
-func listClaims(ownership *directory.Ownership, owners []directory.Owner) []string {
+func listNetworks(ownership *directory.Ownership, owners []directory.Owner) []string {
 	texts := []string{}
 	seen := map[netip.Prefix]bool{}
 	for _, owner := range owners {
