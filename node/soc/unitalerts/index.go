@@ -11,7 +11,7 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// Days is how far back a unit's alerts are listed.
+// Days is how far back the alerts of a unit (an organisation that the site looks after) are listed.
 const Days = 30
 
 const (
@@ -193,6 +193,8 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 
 	next := in.store
 	switch {
+	// Start afresh on the first update, after the clock went back, or if the owners changed and either alerts were
+	// evicted or no owner is left.
 	case in.source == nil, clockWentBack, ownersChanged && (in.store.lossy || ownership.IsEmpty()):
 		in.source = in.cfg.NewSource()
 		next = newStore(in.cfg.MaxBytes, ownership, keepSince)

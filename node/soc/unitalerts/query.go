@@ -55,6 +55,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 		if l == nil {
 			continue
 		}
+		// Entries within the period were evicted, so the page is complete only after the newest of them.
 		if l.dropped != nil && l.dropped.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
 			page.Since = time.Unix(0, l.dropped.nanos+1).UTC()
@@ -85,6 +86,7 @@ func (e *entry) belongsToAny(ownership *directory.Ownership, owners []directory.
 	return ownership.BelongsToAny(e.source, owners) || ownership.BelongsToAny(e.target, owners)
 }
 
+// listNetworks returns the networks that belong to the owners, without duplicates.
 func listNetworks(ownership *directory.Ownership, owners []directory.Owner) []string {
 	texts := []string{}
 	seen := map[netip.Prefix]bool{}
