@@ -199,11 +199,11 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	isLeader := m.cfg.IsLeader()
 	m.countedAt = time.Now()
 	if err := m.forEachJournal(m.firstUnsettled, func(state *journal.ClassState, runs []*journal.Run) {
-		done := true // all older runs are settled
+		olderSettled := true // all older runs are settled
 		for _, run := range runs {
 			j, settled := m.jobFor(run, isLeader)
-			done = done && settled
-			if done {
+			olderSettled = olderSettled && settled
+			if olderSettled {
 				m.firstUnsettled[state.Class] = run.Number + 1
 			}
 			switch {

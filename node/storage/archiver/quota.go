@@ -55,13 +55,13 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 			if known[d] != nil {
 				m.usageCache[d] = known[d]
 			}
-			parts, err := m.segmentUsage(ctx, d)
+			bytesByChild, err := m.segmentUsage(ctx, d)
 			if err != nil {
 				errs = append(errs, err)
 				continue
 			}
-			s.bytesByRun[r] = parts
-			for site, bytes := range parts {
+			s.bytesByRun[r] = bytesByChild
+			for site, bytes := range bytesByChild {
 				s.bytesByChild[site] += bytes
 			}
 		}
@@ -170,7 +170,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 				s.usage.Shed += next.run.Records
 			}
 		}
-		s.bytesByRun[next.run] = without(s.bytesByRun[next.run], next.owner)
+		s.bytesByRun[next.run] = withoutSite(s.bytesByRun[next.run], next.owner)
 		s.bytesByChild[next.owner] -= bytes
 		used -= min(bytes, used)
 	}
@@ -178,9 +178,9 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 	return err
 }
 
-func without(parts map[identity.Site]uint64, site identity.Site) map[identity.Site]uint64 {
-	rest := make(map[identity.Site]uint64, len(parts))
-	for s, n := range parts {
+func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[identity.Site]uint64 {
+	rest := make(map[identity.Site]uint64, len(bytesByChild))
+	for s, n := range bytesByChild {
 		if s != site {
 			rest[s] = n
 		}
