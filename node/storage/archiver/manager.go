@@ -208,6 +208,7 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 			}
 			switch {
 			case j == nil:
+			// The run's records have left the state, so the job concerns only this node's segment file.
 			case run.Dropped:
 				missing = append(missing, *j)
 			default:
@@ -225,6 +226,7 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	m.stats.Waiting = s.Waiting
 	m.stats.Missing = s.Missing
 	m.mu.Unlock()
+	// Sort newest first. The time difference is clamped to -1, 0 or 1 so that it fits in an int.
 	slices.SortStableFunc(missing, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
 	return append(waiting, missing...), nil
 }

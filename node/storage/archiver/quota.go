@@ -32,6 +32,7 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 		return nil, err
 	}
 	bytesByChild := map[identity.Site]uint64{}
+	// Shares gives the bytes of each origin site in the segment.
 	for origin, bytes := range segment.Shares() {
 		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
 	}
@@ -39,7 +40,8 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 	return bytesByChild, nil
 }
 
-// computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted.
+// computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted. If a
+// run has a trimmed replacement segment pending (Next), that one is counted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
 	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
@@ -152,6 +154,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 	used := s.usage.Bytes
 	for used*100 > s.usage.Quota*shedPercent {
 		next := s.nextEviction(now)
+		// Legally protected records are evicted only above the higher threshold.
 		if next == nil || next.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
 			break
 		}

@@ -81,6 +81,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	recentSince, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
+		// The parent holds all records before the position Above.
 		s.delivered[class] = state.Above
 		for _, r := range runs {
 			newest := time.Unix(0, r.Newest)
@@ -149,7 +150,8 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 	return nil
 }
 
-// shed evicts a run, and replaces its undelivered records with gaps.
+// shed evicts a run, and replaces its undelivered records with gaps. A stretch is an unbroken range of one stream, and
+// its Lane identifies that stream.
 func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -289,6 +291,7 @@ func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	if next == nil {
 		next = lowest
 	}
+	// Do nothing if there is no segment, the next scrub is not due yet, or this node lacks the file.
 	if next == nil || now.Sub(m.maintenance.scrubbed) < scrubPeriod/time.Duration(s.usage.Segments) ||
 		!m.cfg.Archive.Has(*next) {
 		return nil

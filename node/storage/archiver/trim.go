@@ -19,7 +19,7 @@ type trimResult struct {
 	stretches []journal.Stretch
 }
 
-// createSegment starts writing the segment of a run.
+// createSegment starts writing the segment of a run, the file that archives one range of journal records.
 func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	return m.cfg.Archive.Create(archive.Run{
 		Class: uint8(run.Class), Number: run.Number, First: run.First,
@@ -27,6 +27,7 @@ func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	})
 }
 
+// addEntry adds a journal entry to the segment being built. Lane identifies the entry's stream.
 func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
 	batch := archive.Batch{
 		Lane:     archive.Stream{Origin: string(e.Origin), Epoch: e.Epoch},
@@ -36,6 +37,7 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 		Ingest:   e.Ingest,
 	}
 	var err error
+	// A large batch is copied in its compressed form, if the segment accepts it that way.
 	if e.Size >= archive.FrameBytesMin {
 		var packed []byte
 		batch.Body, packed, err = e.PackedBody(m.cfg.Sealer)
