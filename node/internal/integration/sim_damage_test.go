@@ -133,7 +133,7 @@ func (n *simNode) damageCase(name, way string, lost ...string) {
 	}
 	s.until(name+" "+way+" to be refilled", func() error {
 		for _, l := range n.node.Inventory.Losses() {
-			if l.Refilled.IsZero() && !slices.Contains(lost, l.Kind) {
+			if l.Restored.IsZero() && !slices.Contains(lost, l.Kind) {
 				return errors.Join(fmt.Errorf("%+v", l), n.node.Cluster.ReadOnly())
 			}
 		}

@@ -28,7 +28,7 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
 		// Aside is the path to which the damaged part was moved. If nothing was moved, the damage counts as recovered.
 		if r.Aside == "" {
-			loss.Refilled = time.Now()
+			loss.Restored = time.Now()
 		}
 		m.Inventory.Report(loss)
 	}

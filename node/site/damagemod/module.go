@@ -54,7 +54,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Gauge("fengsui_damaged_files", "Damaged files of the data directory that are neither refilled nor acknowledged.",
 		func() (n uint64) {
 			for _, l := range m.Inventory.Losses() {
-				if l.Refilled.IsZero() {
+				if l.Restored.IsZero() {
 					// More counts the further files that this loss stands for.
 					n += uint64(1 + l.More)
 				}

@@ -30,7 +30,7 @@ func (m *Module) refill(ctx context.Context) {
 	})
 	for _, l := range m.Inventory.Losses() {
 		// Skip losses that are already restored, that need a restart, or that stand for several files.
-		if !l.Refilled.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
+		if !l.Restored.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
 			continue
 		}
 		restored := false
@@ -51,7 +51,7 @@ func (m *Module) refill(ctx context.Context) {
 			restored = err == nil
 		}
 		if restored {
-			m.Inventory.MarkRefilled(l)
+			m.Inventory.MarkRestored(l)
 		}
 	}
 }

@@ -108,12 +108,12 @@ func describe(list []datadir.Loss) []api.FileLoss {
 			Problem:  l.Problem,
 			Found:    l.Found,
 			Aside:    l.Aside,
-			Refilled: l.Refilled,
+			Refilled: l.Restored,
 			More:     l.More,
 		}
 		f.Lost, f.Remedy = lossTexts(l.Kind)
 		switch {
-		case !l.Refilled.IsZero():
+		case !l.Restored.IsZero():
 			_, f.Remedy = lossTexts(datadir.KindIntact)
 		case l.Restart:
 			f.Remedy = api.Wording{

@@ -64,7 +64,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 		return c, err
 	// Files are missing. Report the loss unless it is already reported.
 	case !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
-		return l.Kind == KindLedger && l.Refilled.IsZero()
+		return l.Kind == KindLedger && l.Restored.IsZero()
 	}):
 		m.Inventory.Report(datadir.Loss{File: format.RaftDir, Kind: KindLedger, Problem: datadir.Unreadable})
 	}

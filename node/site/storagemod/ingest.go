@@ -72,7 +72,7 @@ func (m *Module) openObservations() (err error) {
 		Logger:     m.Log.With("part", "shelves"),
 		Bytes:      int64(m.Limits.Value(limits.Observations)),
 		BytesBelow: int64(m.Limits.Value(limits.ObservationsBelow)),
-		Damaged:    func() error { return m.Inventory.PutAside("shelves.db") },
+		Damaged:    func() error { return m.Inventory.Quarantine("shelves.db") },
 		Clock:      m.Clock,
 	})
 	if err != nil {

@@ -59,10 +59,10 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	switch {
 	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
 	// Until then the file is not checked.
-	case c.now.Bad != "" && p != running:
-		c.problem = c.now.Bad
-		c.now.Bad = ""
-	case c.now.Bad != "":
+	case c.now.Problem != "" && p != running:
+		c.problem = c.now.Problem
+		c.now.Problem = ""
+	case c.now.Problem != "":
 	case k.Form == Rewritten:
 		c.checkRewritten(ctx)
 	case k.Form == Immutable:
@@ -72,7 +72,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	if c.was.Bad == Deleted && p == running { // its owner has created a new one
+	if c.was.Problem == Deleted && p == running { // its owner has created a new one
 		in.clearRestart(name)
 	}
 	c.now.Bulk = k.Bulk
@@ -98,7 +98,7 @@ func (c *comparison) checkMissing() finding {
 	k := c.kind
 	p := c.period
 	in := c.inventory
-	if !c.known || c.was.Bad == Deleted && p == running {
+	if !c.known || c.was.Problem == Deleted && p == running {
 		return c.finding
 	}
 	lost := k.Permanent || p == stopped
@@ -121,7 +121,7 @@ func (c *comparison) checkMissing() finding {
 		c.problem = Deleted
 		// Keep an entry, so that the next start sees the deletion too.
 		if p == running && k.InUse && k.Permanent {
-			in.rec.Files[c.name] = entry{Bad: Deleted}
+			in.rec.Files[c.name] = entry{Problem: Deleted}
 		}
 	}
 	in.markDirty(k)
@@ -154,11 +154,11 @@ func (c *comparison) spendBudget() bool {
 // reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
-	if !c.was.Summed || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
+	if !c.was.HasChecksum || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
 		return false
 	}
 	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false)
-	return err == nil && got.Sum != c.was.Sum
+	return err == nil && got.Checksum != c.was.Checksum
 }
 
 // checkRewritten checks a file that may change in any way while the node runs. After a clean shutdown it must be
@@ -179,7 +179,7 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 func (c *comparison) checkAppended(ctx context.Context) {
 	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
-	} else if !c.now.Summed && c.spendBudget() {
+	} else if !c.now.HasChecksum && c.spendBudget() {
 		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false) // on error the entry has no checksum
 	}
 }
@@ -192,7 +192,7 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		return
 	}
 	modified := !c.now.sameSizeAndTime(c.was)
-	hasSum := c.was.Summed && c.now.Size == c.was.Size
+	hasSum := c.was.HasChecksum && c.now.Size == c.was.Size
 	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
 	if !due && (!modified || !hasSum) {
 		return
@@ -202,9 +202,9 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
 		if !background {
 			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
-				c.now.Summed = true
-				c.now.Sum = c.was.Sum
-				c.now.Zeros = c.was.Zeros
+				c.now.HasChecksum = true
+				c.now.Checksum = c.was.Checksum
+				c.now.ZeroRuns = c.was.ZeroRuns
 			}
 			return
 		}
@@ -220,7 +220,7 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	}
 	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
 	c.now = got
-	if hasSum && got.Sum != c.was.Sum && (!modified || c.period == stopped || got.Zeros > c.was.Zeros) {
+	if hasSum && got.Checksum != c.was.Checksum && (!modified || c.period == stopped || got.ZeroRuns > c.was.ZeroRuns) {
 		c.markDamaged()
 	}
 	c.now.Checked = time.Now().Unix()
@@ -231,13 +231,13 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 func (c *comparison) checkDatabase(ctx context.Context) {
 	if c.now.Size == 0 && c.was.Size > 0 {
 		c.markDamaged()
-		c.keepInPlace = c.kind.Parsed
+		c.keepInPlace = c.kind.DetectsDamage
 		return
 	}
 	if !c.known || c.period != stopped {
 		return
 	}
-	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.Summed || c.now.Size > *c.budget)
+	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.HasChecksum || c.now.Size > *c.budget)
 	differs := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
 	if !differs && !unverified {
 		return
@@ -246,13 +246,13 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
-		c.keepInPlace = c.kind.Parsed
-	case err != nil || !c.was.Summed || found.Tx > c.was.Tx:
+		c.keepInPlace = c.kind.DetectsDamage
+	case err != nil || !c.was.HasChecksum || found.Tx > c.was.Tx:
 		// Not damage: for example, another program committed a transaction through bbolt.
 	case found.Tx < c.was.Tx: // only the last write is lost
 		c.markDamaged()
 		c.keepInPlace = c.kind.MoveAside == nil
-	case found.Sum != c.was.Pages:
+	case found.Sum != c.was.PagesChecksum:
 		c.markDamaged()
 	// The file differs, but only outside the pages in use.
 	case differs:
@@ -271,22 +271,22 @@ func (in *Inventory) checksumAll() {
 			e, k := in.rec.Files[name], in.kindOf(name)
 			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
 			// checksum yet.
-			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" ||
-				e.Summed && bulk {
+			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Problem != "" ||
+				e.HasChecksum && bulk {
 				continue
 			}
-			e.Summed = false
+			e.HasChecksum = false
 			if e.Size <= min(budget, startReadBytes/2) {
 				budget -= e.Size
 				e, _ = checksumFile(context.Background(), in.path(name), e, false) // on error the entry has no checksum
 			}
-			if e.Summed && k.Form == Database {
+			if e.HasChecksum && k.Form == Database {
 				found, err := boltfile.Check(in.path(name), boltfile.Options{})
 				e.Tx = found.Tx
-				e.Pages = found.Sum
-				e.Summed = err == nil
+				e.PagesChecksum = found.Sum
+				e.HasChecksum = err == nil
 				if errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
-					e.Bad = Changed
+					e.Problem = Changed
 				}
 			}
 			in.rec.Files[name] = e
@@ -305,17 +305,17 @@ func checksumFile(ctx context.Context, path string, e entry, countZeros bool) (e
 	out := e
 	buf := make([]byte, min(e.Size, 256<<10))
 	zeroRun := make([]byte, 32)
-	out.Summed = true
-	out.Sum = 0
-	out.Zeros = 0
+	out.HasChecksum = true
+	out.Checksum = 0
+	out.ZeroRuns = 0
 	for remaining := e.Size; remaining > 0; remaining -= int64(len(buf)) {
 		buf = buf[:min(remaining, int64(len(buf)))]
 		if _, err := io.ReadFull(f, buf); err != nil || ctx.Err() != nil {
 			return e, errors.Join(err, ctx.Err())
 		}
-		out.Sum = crc32.Update(out.Sum, crc32.IEEETable, buf)
+		out.Checksum = crc32.Update(out.Checksum, crc32.IEEETable, buf)
 		if countZeros {
-			out.Zeros += bytes.Count(buf, zeroRun)
+			out.ZeroRuns += bytes.Count(buf, zeroRun)
 		}
 	}
 	return out, nil

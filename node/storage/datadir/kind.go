@@ -63,7 +63,7 @@ type Kind struct {
 	KeepInPlace     bool // its owner salvages the readable parts, so it stays and is hard-linked into damaged/
 	WrittenUnlocked bool // also written while the node is stopped
 	UserEdited      bool // edited by people, so only Restore replaces it
-	Parsed          bool // Valid detects every truncation; for a Database, its owner moves an unreadable file aside
+	DetectsDamage   bool // Valid detects every truncation; for a Database, its owner moves an unreadable file aside
 
 	Valid   func([]byte) bool      // optional
 	Expired func(name string) bool // reports whether a Folder may have been removed by now

@@ -32,7 +32,7 @@ const (
 const (
 	lossesMax         = 100 // per kind; further losses are only counted
 	asideMax          = 64
-	refilledRetention = 7 * 24 * time.Hour
+	restoredRetention = 7 * 24 * time.Hour
 )
 
 // Loss describes one damaged file. It is kept until an operator acknowledges it, or for a week after the content was
@@ -43,7 +43,7 @@ type Loss struct {
 	Problem  string    `json:"problem"`
 	Found    time.Time `json:"found"`
 	Aside    string    `json:"aside,omitempty"` // where the damaged file was moved
-	Refilled time.Time `json:"refilled,omitzero"`
+	Restored time.Time `json:"refilled,omitzero"`
 	Restart  bool      `json:"restart,omitempty"` // the file is in use, so the next start repairs it
 	More     int       `json:"more,omitempty"`    // further files of its kind, beyond the limit
 }
@@ -63,11 +63,11 @@ func (in *Inventory) recordLoss(l Loss) {
 	l.Found = time.Now()
 	in.urgent = true
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File,
-		"problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
+		"problem", l.Problem, "aside", l.Aside, "refilled", !l.Restored.IsZero())
 	same := func(loss Loss) bool { return loss.File == l.File }
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
 		l.More = in.rec.Losses[i].More
-		if l.Kind == KindIntact && in.rec.Losses[i].Refilled.IsZero() {
+		if l.Kind == KindIntact && in.rec.Losses[i].Restored.IsZero() {
 			return // the earlier loss is worse
 		}
 	}
@@ -82,8 +82,8 @@ func (in *Inventory) recordLoss(l Loss) {
 	}
 	if count < lossesMax {
 		in.rec.Losses = append(in.rec.Losses, l)
-	} else if in.rec.Losses[last].More++; l.Refilled.IsZero() {
-		in.rec.Losses[last].Refilled = time.Time{}
+	} else if in.rec.Losses[last].More++; l.Restored.IsZero() {
+		in.rec.Losses[last].Restored = time.Time{}
 	}
 }
 
@@ -98,7 +98,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	case f.period == running && k.InUse:
 		l.Restart = true
 		e := in.rec.Files[f.name]
-		e.Bad = f.problem
+		e.Problem = f.problem
 		if f.problem != Deleted {
 			in.rec.Files[f.name] = e
 		}
@@ -119,7 +119,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		}
 	}
 	if err == nil && !l.Restart && (k.Harmless || f.intact) {
-		l.Refilled = time.Now()
+		l.Restored = time.Now()
 	}
 	in.recordLoss(l)
 	return err
@@ -172,8 +172,8 @@ func (in *Inventory) Report(l Loss) {
 	in.save()
 }
 
-// PutAside moves aside a file of a known Kind that its owner cannot read, and records the loss.
-func (in *Inventory) PutAside(name string) error {
+// Quarantine moves aside a file of a known Kind that its owner cannot read, and records the loss.
+func (in *Inventory) Quarantine(name string) error {
 	if in == nil {
 		return nil
 	}
@@ -193,13 +193,13 @@ func (in *Inventory) clearRestart(name string) {
 	}
 }
 
-// MarkRefilled records that the lost content has been restored.
-func (in *Inventory) MarkRefilled(l Loss) {
+// MarkRestored records that the lost content has been restored.
+func (in *Inventory) MarkRestored(l Loss) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if i := slices.Index(in.rec.Losses, l); i >= 0 {
 		in.cfg.Logger.Info("a damaged file has been refilled", "file", l.File)
-		in.rec.Losses[i].Refilled = time.Now()
+		in.rec.Losses[i].Restored = time.Now()
 		in.save()
 	}
 }
@@ -207,7 +207,7 @@ func (in *Inventory) MarkRefilled(l Loss) {
 func (in *Inventory) expireLosses() {
 	count := len(in.rec.Losses)
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, func(l Loss) bool {
-		return !l.Refilled.IsZero() && time.Since(l.Refilled) > refilledRetention
+		return !l.Restored.IsZero() && time.Since(l.Restored) > restoredRetention
 	})
 	in.urgent = in.urgent || len(in.rec.Losses) < count
 }

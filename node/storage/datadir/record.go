@@ -23,13 +23,13 @@ const (
 
 // record is the inventory's on-disk state.
 type record struct {
-	Number uint64           `json:"number"`          // incremented by every write
-	Twice  bool             `json:"twice,omitempty"` // both copies had been written before this write
-	Token  string           `json:"token,omitempty"` // written to the lock file at a clean shutdown
-	PID    int              `json:"pid,omitempty"`   // of the running node
-	Starts uint64           `json:"starts"`          // the start count when the node began to run
-	Files  map[string]entry `json:"files"`
-	Losses []Loss           `json:"losses,omitempty"`
+	Number            uint64           `json:"number"`          // incremented by every write
+	BothCopiesWritten bool             `json:"twice,omitempty"` // both copies had been written before this write
+	Token             string           `json:"token,omitempty"` // written to the lock file at a clean shutdown
+	PID               int              `json:"pid,omitempty"`   // of the running node
+	Starts            uint64           `json:"starts"`          // the start count when the node began to run
+	Files             map[string]entry `json:"files"`
+	Losses            []Loss           `json:"losses,omitempty"`
 }
 
 // entry is the recorded state of one file.
@@ -37,14 +37,14 @@ type entry struct {
 	Size int64 `json:"size"`
 	Time int64 `json:"time"`
 	Bulk bool  `json:"-"` // cached from its Kind, which is slow to look up
-	// Summed reports whether Sum holds the CRC-32 of the file's first Size bytes.
-	Summed  bool   `json:"summed,omitempty"`
-	Sum     uint32 `json:"sum,omitempty"`
-	Zeros   int    `json:"zeros,omitempty"`   // runs of zero bytes in an Immutable file
-	Checked int64  `json:"checked,omitempty"` // when the Immutable file was last read completely, in Unix seconds
-	Tx      uint64 `json:"tx,omitempty"`      // transaction id of a Database
-	Pages   uint32 `json:"pages,omitempty"`   // checksum of a Database's pages in use
-	Bad     string `json:"bad,omitempty"`     // the problem found while the file was in use
+	// HasChecksum reports whether Checksum holds the CRC-32 of the file's first Size bytes.
+	HasChecksum   bool   `json:"summed,omitempty"`
+	Checksum      uint32 `json:"sum,omitempty"`
+	ZeroRuns      int    `json:"zeros,omitempty"`   // runs of zero bytes in an Immutable file
+	Checked       int64  `json:"checked,omitempty"` // when the Immutable file was last read completely, in Unix seconds
+	Tx            uint64 `json:"tx,omitempty"`      // transaction id of a Database
+	PagesChecksum uint32 `json:"pages,omitempty"`   // checksum of a Database's pages in use
+	Problem       string `json:"bad,omitempty"`     // the problem found while the file was in use
 }
 
 func entryOf(info fs.FileInfo) entry {
@@ -102,8 +102,8 @@ func (in *Inventory) save() bool {
 	in.urgent = err != nil
 	in.pending = err != nil
 	// Both copies now exist. Schedule another save to record that, so that a missing copy then counts as a loss.
-	if err == nil && !in.rec.Twice {
-		in.rec.Twice = true
+	if err == nil && !in.rec.BothCopiesWritten {
+		in.rec.BothCopiesWritten = true
 		in.urgent = true
 	}
 	return written > 0

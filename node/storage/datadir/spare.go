@@ -42,7 +42,7 @@ func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if !k.isValid(b) {
 		return true
 	}
-	if k.Parsed || !isTruncatedOrZeroed(b, earlier) {
+	if k.DetectsDamage || !isTruncatedOrZeroed(b, earlier) {
 		return false
 	}
 	// b is a truncated or zeroed form of earlier. That is damage, unless people edit the file and it was cut at a line
@@ -86,12 +86,12 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	}
 	_, known := in.rec.Files[name]
 	spareEntry, spareKnown := in.rec.Files[spareName]
-	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Sum
+	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Checksum
 	// A spare copy that differs from its recorded checksum is still good if the node may have rewritten it since (there
 	// was no clean shutdown) and it does not look damaged.
 	spareGood := spareErr == nil && k.isValid(spare) && (!spareChanged || p != stopped && !k.isDamaged(spare, own))
 	if !spareGood && (spareKnown || spareErr == nil) {
-		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Refilled: time.Now()}
+		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Restored: time.Now()}
 		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // on error it is overwritten instead
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
@@ -127,7 +127,7 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 	loss.Aside, err = putAside(in.cfg.Dir, name, spare != nil)
 	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
-			loss.Refilled = time.Now()
+			loss.Restored = time.Now()
 		}
 	}
 	if spare == nil {
@@ -155,7 +155,7 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 			return err
 		}
 		e := entryOf(info)
-		e.Sum = crc32.ChecksumIEEE(b)
+		e.Checksum = crc32.ChecksumIEEE(b)
 		if e.Size != int64(len(b)) || name != spareName && stale {
 			e.Time = 0 // it may have been replaced since it was read, so the next scan reads it again
 		}
@@ -209,7 +209,7 @@ func Restore(dir string, k Kind, name string) error {
 	if err == nil && !k.isDamaged(own, spare) || err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Refilled: time.Now()}
+	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Restored: time.Now()}
 	loss.Aside, err = putAside(dir, name, true)
 	if err != nil {
 		return err
@@ -239,10 +239,10 @@ func Verify(dir, name string) string {
 	case now.Size < was.Size:
 		return Truncated
 	case now.sameSizeAndTime(was):
-		return was.Bad
-	case now.Size == was.Size && was.Summed:
+		return was.Problem
+	case now.Size == was.Size && was.HasChecksum:
 		if got, err := checksumFile(context.Background(), filepath.Join(dir, name), now,
-			false); err == nil && got.Sum != was.Sum {
+			false); err == nil && got.Checksum != was.Checksum {
 			return Changed
 		}
 	}

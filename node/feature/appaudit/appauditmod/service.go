@@ -45,7 +45,7 @@ func (m *Module) openBusiness() {
 		Sealer:       m.Cred.Sealer,
 		Logger:       m.Log.With("part", "business"),
 		// A damaged file is moved aside. If that fails, the file is overwritten later.
-		OnDamaged:       func() { _ = m.Inventory.PutAside("business") },
+		OnDamaged:       func() { _ = m.Inventory.Quarantine("business") },
 		InstallDetector: func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
 	memory := &m.svc.Memory

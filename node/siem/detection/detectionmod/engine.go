@@ -47,7 +47,7 @@ func (m *Module) openEngine() error {
 	}
 	m.applyLimits()
 	if err := m.Watch.Restore(); err != nil {
-		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.PutAside("baselines")))
+		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
 	m.enforcer, err = enforce.New(enforce.Config{

@@ -37,7 +37,7 @@ func (m *Module) openCases() error {
 		return err
 	}
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
-	vault.Damaged = func() { _ = m.Inventory.PutAside(catalogueFile) } // if this fails, the file is deleted
+	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) } // if this fails, the file is deleted
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
 		// never expire.
