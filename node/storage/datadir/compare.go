@@ -86,7 +86,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	return c.finding
 }
 
-// markDirty notes that the record needs saving. Saving may be delayed for changes to Bulk files.
+// markDirty notes that the record (the saved inventory) needs saving. Saving may be delayed for changes to Bulk files,
+// which are numerous or change often.
 func (in *Inventory) markDirty(k *Kind) {
 	in.pending = true
 	in.urgent = in.urgent || !k.Bulk
@@ -101,6 +102,7 @@ func (c *comparison) checkMissing() finding {
 	if !c.known || c.was.Problem == Deleted && p == running {
 		return c.finding
 	}
+	// A Permanent file is never removed in normal operation, and no file may disappear after a clean shutdown.
 	lost := k.Permanent || p == stopped
 	switch {
 	case k.Form == Folder:
@@ -187,6 +189,7 @@ func (c *comparison) checkAppended(ctx context.Context) {
 // checkImmutable checks a file whose content never changes. It compares the size, and reads the file if it was modified
 // and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
 func (c *comparison) checkImmutable(ctx context.Context) {
+	// A smaller file is always damaged, but a larger one only after a clean shutdown.
 	if c.known && (c.now.Size < c.was.Size || c.now.Size > c.was.Size && c.period == stopped) {
 		c.markDamaged()
 		return
@@ -237,6 +240,7 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	if !c.known || c.period != stopped {
 		return
 	}
+	// The file was modified, but it has no recorded checksum or is too large for the read budget.
 	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.HasChecksum || c.now.Size > *c.budget)
 	differs := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
 	if !differs && !unverified {
@@ -294,8 +298,8 @@ func (in *Inventory) checksumAll() {
 	}
 }
 
-// checksumFile returns e with the checksum of the file's first e.Size bytes. If zeros is set, it also counts runs of
-// zero bytes.
+// checksumFile returns e with the checksum of the file's first e.Size bytes. If countZeros is set, it also counts runs
+// of zero bytes.
 func checksumFile(ctx context.Context, path string, e entry, countZeros bool) (entry, error) {
 	f, err := os.Open(path)
 	if err != nil {

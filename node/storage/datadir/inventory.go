@@ -111,7 +111,8 @@ func (in *Inventory) Inspect() error {
 		errs = append(errs, in.handleDamage(f))
 	}
 	in.publishLosses()
-	// Number is 0 if no record was ever saved. In that case, create one only to keep losses.
+	// Number counts the writes of the record, so it is 0 if none was ever saved. In that case, create one only to keep
+	// losses.
 	if in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
@@ -222,7 +223,7 @@ func (in *Inventory) Begin() {
 }
 
 // Scan compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
-// the Bulk files.
+// the Bulk files, which are numerous or change often.
 func (in *Inventory) Scan(ctx context.Context, bulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -262,6 +263,8 @@ func (in *Inventory) Close() error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	token := ""
+	// Leave a token in the lock file if the files were recorded now, or if the record of the previous clean shutdown
+	// still applies.
 	if in.trusted {
 		if in.rec.Number == 0 {
 			in.save()

@@ -36,7 +36,7 @@ const (
 )
 
 // Loss describes one damaged file. It is kept until an operator acknowledges it, or for a week after the content was
-// restored (Refilled).
+// restored.
 type Loss struct {
 	File     string    `json:"file"`
 	Kind     string    `json:"kind"`
@@ -135,7 +135,7 @@ func putAside(dir, name string, link bool) (string, error) {
 	}
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
-	if all, _ := os.ReadDir(folder); len(all) >= asideMax { // sorted by time; a file that cannot be removed stays
+	if all, _ := os.ReadDir(folder); len(all) >= asideMax { // make room by removing the oldest file; a file that cannot be removed stays
 		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
 		}

@@ -69,7 +69,8 @@ func (in *Inventory) isUnmodified(name string) bool {
 		time.Since(info.ModTime()).Abs() > time.Second
 }
 
-// syncSpare repairs a Copied file from its spare copy, or the spare copy from the file. The caller must hold mu.
+// syncSpare repairs a Copied file (one that has a copy in spare/) from its spare copy, or the spare copy from the file.
+// p says what has happened since the inventory was saved, such as a clean shutdown (stopped). The caller must hold mu.
 func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	spareName := SpareDir + "/" + name
 	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
@@ -206,6 +207,7 @@ func Restore(dir string, k Kind, name string) error {
 		return nil
 	}
 	own, err := os.ReadFile(path)
+	// Leave the file alone if it is undamaged, or if it exists but cannot be read.
 	if err == nil && !k.isDamaged(own, spare) || err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
