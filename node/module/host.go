@@ -148,10 +148,10 @@ func (h *Host) Signer() SiteSigner { return SiteSigner{h.Cred} }
 // Documents returns the document store, in which modules store decisions made by users.
 func (h *Host) Documents() *docstore.Store {
 	return &docstore.Store{
-		Ledger: h.Table(schema.TableDocuments),
-		Sealer: h.Cred.Sealer,
-		Settle: h.WaitApplied,
-		Clock:  h.Clock,
+		Ledger:      h.Table(schema.TableDocuments),
+		Sealer:      h.Cred.Sealer,
+		WaitApplied: h.WaitApplied,
+		Clock:       h.Clock,
 	}
 }
 

@@ -75,7 +75,7 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 		return nil
 	}
 	// Wait until this node has applied all committed changes.
-	s.Docs.Settle(ctx)
+	s.Docs.WaitApplied(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
 		err := s.fetchRecords(ctx, open)

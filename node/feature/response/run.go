@@ -43,7 +43,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 	group := task.Group{Stop: cancel}
 	defer group.Wait()
 	defer cancel()
-	s.cfg.Docs.Settle(ctx) // see the orders that the previous leader started
+	s.cfg.Docs.WaitApplied(ctx) // see the orders that the previous leader started
 
 	follower := &planFollower{Service: s, lastLimitAlert: map[string]time.Time{}}
 	group.Go(func() {

@@ -107,7 +107,7 @@ func newSite(t testing.TB) *site {
 		Plans:       library(),
 		Directory:   s,
 		IsLeader:    leads,
-		WaitApplied: cards.Settle,
+		WaitApplied: cards.WaitApplied,
 		ClockOffset: func() time.Duration { return 0 },
 		Mask:        strings.Clone,
 		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },

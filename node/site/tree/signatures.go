@@ -95,7 +95,7 @@ type signingStore struct {
 	records *docstore.Collection[*signingRecord]
 }
 
-func (s signingStore) Sync(ctx context.Context) { s.docs.Settle(ctx) }
+func (s signingStore) Sync(ctx context.Context) { s.docs.WaitApplied(ctx) }
 
 func (s signingStore) Get(id string) (attest.Record, bool, error) {
 	all, err := s.records.All()

@@ -139,7 +139,7 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	tasks := task.Group{Stop: cancel}
 	defer tasks.Wait()
 	defer cancel()
-	svc.cfg.Docs.Settle(ctx) // avoids resending notices that the previous leader delivered
+	svc.cfg.Docs.WaitApplied(ctx) // avoids resending notices that the previous leader delivered
 	tasks.Go(func() { svc.repeat(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
 	tasks.Go(func() { svc.repeat(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
 	tasks.Go(func() { svc.repeat(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })

@@ -46,9 +46,9 @@ func NewID() string { return strings.ToLower(rand.Text()[:12]) }
 
 // Store holds a site's documents.
 type Store struct {
-	Ledger *ledger.Handle
-	Sealer *gmcrypto.Sealer
-	Settle func(context.Context) // blocks until this node has applied everything committed
+	Ledger      *ledger.Handle
+	Sealer      *gmcrypto.Sealer
+	WaitApplied func(context.Context) // blocks until this node has applied everything committed
 	// Clock is the clock by which callers expire documents. The store itself expires none.
 	Clock *clockguard.Guard
 }
@@ -89,7 +89,7 @@ func (co *Collection[T]) Put(doc T) Change {
 // Remove returns a change that deletes doc at the version in its Head.
 func (co *Collection[T]) Remove(doc T) Change {
 	h := doc.Heading()
-	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, From: h.Version}}
+	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, FromVersion: h.Version}}
 }
 
 func sealContext(collection, id string) []byte {
@@ -115,7 +115,7 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 	case err != nil:
 		return err
 	}
-	s.Settle(ctx) // also after a conflict, so that a retry reads the new version
+	s.WaitApplied(ctx) // also after a conflict, so that a retry reads the new version
 	return err
 }
 

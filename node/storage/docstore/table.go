@@ -48,10 +48,10 @@ type command struct {
 type write struct {
 	Collection string `json:"d"`
 	// the collection's limit; set by the proposer so that replicas of different releases agree
-	MaxDocs uint64 `json:"most"`
-	ID      string `json:"id"`
-	From    uint32 `json:"from,omitempty"` // the version that it replaces; 0 for a new document
-	Sealed  []byte `json:"sealed,omitempty"`
+	MaxDocs     uint64 `json:"most"`
+	ID          string `json:"id"`
+	FromVersion uint32 `json:"from,omitempty"` // the version that it replaces; 0 for a new document
+	Sealed      []byte `json:"sealed,omitempty"`
 }
 
 // counters holds the counts of a collection: the number of its latest change, its documents, and the removals that it
@@ -123,14 +123,14 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 		seen[key] = true
 		present, _ := decode[docMeta](b.Get([]byte(key)))
 		switch {
-		case present.Version != w.From, w.From == 0 && w.Sealed == nil:
+		case present.Version != w.FromVersion, w.FromVersion == 0 && w.Sealed == nil:
 			return &ledger.Refusal{
 				Code: codeChanged,
-				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, present.Version, w.From),
+				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, present.Version, w.FromVersion),
 			}
 		case w.Sealed == nil:
 			added[w.Collection]--
-		case w.From == 0:
+		case w.FromVersion == 0:
 			counts, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 			added[w.Collection]++
 			if int(counts.Docs)+added[w.Collection] > int(w.MaxDocs) {
@@ -154,7 +154,7 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	}
 	if w.Sealed != nil {
 		counts.Docs++
-		err = errors.Join(err, b.Put(key, append(encode(docMeta{counts.Changes, at, w.From + 1}), w.Sealed...)),
+		err = errors.Join(err, b.Put(key, append(encode(docMeta{counts.Changes, at, w.FromVersion + 1}), w.Sealed...)),
 			b.Put(numberedKey(w.Collection+keyPut, counts.Changes), []byte(w.ID)))
 	} else {
 		counts.Removed++

@@ -78,7 +78,7 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 		Plans:       Must(defaultPlans()),
 		Directory:   &dispatch.Service{Directory: dir},
 		IsLeader:    isLeader,
-		WaitApplied: docs.Settle,
+		WaitApplied: docs.WaitApplied,
 		ClockOffset: func() time.Duration { return 0 },
 		Mask:        mask,
 		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },

@@ -19,5 +19,5 @@ func New(t testing.TB) *docstore.Store {
 		t.Fatal(err)
 	}
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cabinet", Kinds: docstore.Kinds(), Table: docstore.NewTable()})
-	return &docstore.Store{Ledger: table.Handle, Sealer: sealer, Settle: func(context.Context) {}}
+	return &docstore.Store{Ledger: table.Handle, Sealer: sealer, WaitApplied: func(context.Context) {}}
 }
