@@ -123,6 +123,7 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 		seen[key] = true
 		present, _ := decode[docMeta](b.Get([]byte(key)))
 		switch {
+		// The version must match, and a document that does not exist cannot be removed.
 		case present.Version != w.FromVersion, w.FromVersion == 0 && w.Sealed == nil:
 			return &ledger.Refusal{
 				Code: codeChanged,
