@@ -38,7 +38,7 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
 	f := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
 	f.Engine = engine
-	_, err := f.offer(ctx, b)
+	_, err := f.insertOrBisect(ctx, b)
 	return err
 }
 

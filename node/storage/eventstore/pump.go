@@ -324,11 +324,11 @@ func (f *feeder) insertMissing(ctx context.Context, b *event.Batch) (refused uin
 	if err != nil || b.Len() == 0 {
 		return 0, err
 	}
-	return f.offer(ctx, b)
+	return f.insertOrBisect(ctx, b)
 }
 
-// offer inserts a batch. A permanently refused batch is bisected until the offending events are found.
-func (f *feeder) offer(ctx context.Context, b *event.Batch) (refused uint64, err error) {
+// insertOrBisect inserts a batch. A permanently refused batch is bisected until the offending events are found.
+func (f *feeder) insertOrBisect(ctx context.Context, b *event.Batch) (refused uint64, err error) {
 	err = f.Engine.Insert(ctx, f.class, b)
 	if err == nil || !f.IsRefused(err) {
 		return 0, err
@@ -344,7 +344,7 @@ func (f *feeder) offer(ctx context.Context, b *event.Batch) (refused uint64, err
 		halves[2*i/b.Len()].Add(&e)
 	}
 	for i := range halves {
-		n, err := f.offer(ctx, &halves[i])
+		n, err := f.insertOrBisect(ctx, &halves[i])
 		if err != nil {
 			return 0, err
 		}
