@@ -106,6 +106,7 @@ func New(cfg Config) (*Pump, error) {
 }
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
+	// Pins makes the journal retain the events that this reader has not settled.
 	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, Pins: true})
 	if err != nil {
 		return nil, err
@@ -201,6 +202,7 @@ func (f *feeder) run(ctx context.Context) {
 			f.setError(nil)
 		}
 		err := f.settle()
+		// With two copies, one may have to skip events that the other already has.
 		if err == nil && f.mustSkip() {
 			err = f.skip()
 		}
