@@ -223,6 +223,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 		var ours, bare []time.Duration
 		var found uint64
 		var cpu float64
+		// After one warm-up round, run at least minRounds, and up to roundsMax while repeatBudget lasts.
 		for first := time.Now(); len(ours) <= minRounds || len(ours) <= roundsMax && time.Since(first) < repeatBudget; {
 			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
