@@ -30,17 +30,17 @@ func (e *Expr) String() string { return e.source }
 type node interface{ match(r *Row) bool }
 
 type (
-	andNode struct{ a, b node }
-	orNode  struct{ a, b node }
-	notNode struct{ a node }
-	word    struct{ lower string }
+	andNode  struct{ a, b node }
+	orNode   struct{ a, b node }
+	notNode  struct{ a node }
+	bareWord struct{ lower string }
 )
 
 func (n andNode) match(r *Row) bool { return n.a.match(r) && n.b.match(r) }
 func (n orNode) match(r *Row) bool  { return n.a.match(r) || n.b.match(r) }
 func (n notNode) match(r *Row) bool { return !n.a.match(r) }
 
-func (w word) match(r *Row) bool {
+func (w bareWord) match(r *Row) bool {
 	for _, h := range haystack(r) {
 		if strings.Contains(strings.ToLower(h), w.lower) {
 			return true

@@ -225,7 +225,7 @@ func (p *parser) parseNot(depth int) (node, error) {
 		}
 		return n, p.next()
 	case t.kind == tokQuoted:
-		return word{strings.ToLower(t.text)}, nil
+		return bareWord{strings.ToLower(t.text)}, nil
 	case t.kind != tokWord:
 		return nil, p.errorAt(t.pos, "a field or a word must stand here, not %s", t)
 	case p.tok.kind == tokOp || p.tok.is("in"):
@@ -234,7 +234,7 @@ func (p *parser) parseNot(depth int) (node, error) {
 		return everything{}, nil
 	default:
 		p.hasLogsQLWord = p.hasLogsQLWord || looksLikeLogsQL(t.text)
-		return word{strings.ToLower(t.text)}, nil
+		return bareWord{strings.ToLower(t.text)}, nil
 	}
 }
 
