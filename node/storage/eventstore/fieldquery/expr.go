@@ -40,6 +40,7 @@ func (n andNode) match(r *Row) bool { return n.a.match(r) && n.b.match(r) }
 func (n orNode) match(r *Row) bool  { return n.a.match(r) || n.b.match(r) }
 func (n notNode) match(r *Row) bool { return !n.a.match(r) }
 
+// match reports whether any of the row's searchable texts contains the word, ignoring case.
 func (w bareWord) match(r *Row) bool {
 	for _, h := range haystack(r) {
 		if strings.Contains(strings.ToLower(h), w.lower) {
@@ -154,6 +155,7 @@ type addrMatch struct {
 	want    netip.Prefix
 }
 
+// match reports whether either of the field's addresses is in the prefix, or neither if the comparison is negated.
 func (m addrMatch) match(r *Row) bool {
 	a, b := m.get(r)
 	return (m.want.Contains(a) || m.want.Contains(b)) != m.negated

@@ -180,6 +180,7 @@ func (p *parser) parseOr(depth int) (node, error) {
 	return left, err
 }
 
+// parseAnd parses terms joined by "and". The keyword is optional between adjacent terms.
 func (p *parser) parseAnd(depth int) (node, error) {
 	left, err := p.parseNot(depth)
 	for err == nil && p.tok.kind != tokEnd && p.tok.kind != tokClose && !p.tok.is("or") {
@@ -197,6 +198,7 @@ func (p *parser) parseAnd(depth int) (node, error) {
 	return left, err
 }
 
+// parseNot parses one term: a negation, an expression in brackets, a comparison, or a bare or quoted word.
 func (p *parser) parseNot(depth int) (node, error) {
 	if depth > depthMax {
 		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
@@ -238,6 +240,7 @@ func (p *parser) parseNot(depth int) (node, error) {
 	}
 }
 
+// parseComparison parses the rest of "name op value" or "name in (a, b)". The current token is the operator.
 func (p *parser) parseComparison(name token) (node, error) {
 	f, ok := fields[strings.ToLower(name.text)]
 	if !ok {
