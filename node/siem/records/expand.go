@@ -19,10 +19,10 @@ func Expand(expr string) logsql.Expansion {
 	expansion := logsql.Expand(expr)
 	// Signs is the input with full-width punctuation replaced by ASCII. That form may be in the older language too, or
 	// fail in both languages, and is then returned without further expansion.
-	_, err := logsql.Parse(expansion.Signs, now, nil)
-	fields, fieldErr := fieldquery.Choose(expansion.Signs, now, err == nil)
-	if fields != nil || fieldErr != nil && (expansion.Err != nil || len(expansion.Unknown) > 0) {
-		return logsql.Expansion{Text: expansion.Signs}
+	_, err := logsql.Parse(expansion.Normalized, now, nil)
+	fields, fieldErr := fieldquery.Choose(expansion.Normalized, now, err == nil)
+	if fields != nil || fieldErr != nil && (expansion.Err != nil || len(expansion.UnknownFields) > 0) {
+		return logsql.Expansion{Text: expansion.Normalized}
 	}
 	return expansion
 }

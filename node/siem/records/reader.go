@@ -92,7 +92,9 @@ func matcherOf(f *logsql.Filter) matcher {
 }
 
 // matchesAll reports whether the expression matches every alert, so that payloads need not be read.
-func (m matcher) matchesAll() bool { return m.fields == nil && (m.filter == nil || m.filter.All()) }
+func (m matcher) matchesAll() bool {
+	return m.fields == nil && (m.filter == nil || m.filter.MatchesAll())
+}
 
 // fillRow sets the matcher's row from an alert.
 func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {

@@ -40,7 +40,7 @@ func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 		return false
 	}
 	parsed, err := logsql.Parse(Expand(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
-	return err == nil && parsed.Parts
+	return err == nil && parsed.MatchesSubstring
 }
 
 // checkAllowedFields refuses queries from other sites about fields that may not leave this site, because a count
@@ -53,8 +53,8 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 		return wire.Refuse(wire.CodeForbidden, "%s does not leave this site: ask there", name)
 	}
 	// Anywhere is set if the query searches all fields, and Names lists the fields that it names.
-	readsWholeLines := parsed.Anywhere
-	for _, name := range parsed.Names {
+	readsWholeLines := parsed.ReadsOtherFields
+	for _, name := range parsed.FieldNames {
 		prefix, isWildcard := strings.CutSuffix(name, "*")
 		field, known := event.Lookup(name)
 		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) ||

@@ -111,7 +111,7 @@ func toDeferredQuery(stored deferred.Query) DeferredQuery {
 		Result:  resultOf(stored.Answer, q),
 	}
 	out.Request = api.QueryRequest{
-		Expr:  logsql.Typed(q.Expr),
+		Expr:  logsql.OriginalInput(q.Expr),
 		Store: q.Store,
 		Scope: q.Scope,
 		Count: q.Limit == 0 && aggregate == nil,

@@ -16,11 +16,11 @@ const typedPrefix = "#typed: "
 
 // Expansion is a user's query translated into plain LogsQL, which Parse understands in every release.
 type Expansion struct {
-	Text    string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
-	Signs   string   // the input with full-width punctuation replaced by ASCII
-	Unknown []string // non-standard fields that the query names
-	Narrow  []string // Chinese words and networks after a negation, which exclude whole words only
-	Err     error    // an *Error, whose column refers to the original input
+	Text            string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
+	Normalized      string   // the input with full-width punctuation replaced by ASCII
+	UnknownFields   []string // non-standard fields that the query names
+	NarrowNegations []string // Chinese words and networks after a negation, which exclude whole words only
+	Err             error    // an *Error, whose column refers to the original input
 
 	valid bool // the input is valid LogsQL without changes
 }
@@ -28,7 +28,7 @@ type Expansion struct {
 // Expand rewrites a query so that it matches as users expect. The result matches at least the events that the original
 // text does: every term stays as one alternative, and negated terms are not widened.
 func Expand(text string) Expansion {
-	x := Expansion{Text: text, Signs: text}
+	x := Expansion{Text: text, Normalized: text}
 	if strings.HasPrefix(text, typedPrefix) {
 		return x
 	}
@@ -40,15 +40,15 @@ func Expand(text string) Expansion {
 	normalized := &rewriter{src: text}
 	if !valid {
 		normalized = normalizePunctuation(text)
-		x.Signs = normalized.out.String()
-		x.Err = remainingError(x.Signs, valid, normalized)
+		x.Normalized = normalized.out.String()
+		x.Err = remainingError(x.Normalized, valid, normalized)
 	}
 	if x.Err != nil {
 		return x
 	}
-	e := expand(x.Signs, valid, true)
-	x.Unknown = e.unknown
-	x.Narrow = e.narrowNegations
+	e := expand(x.Normalized, valid, true)
+	x.UnknownFields = e.unknown
+	x.NarrowNegations = e.narrowNegations
 	x.valid = valid
 	if plain := e.out.String(); plain != text {
 		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
@@ -76,8 +76,8 @@ func remainingError(text string, valid bool, normalized *rewriter) error {
 	return &Error{column(normalized.src, normalized.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
 }
 
-// Typed returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
-func Typed(text string) string {
+// OriginalInput returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
+func OriginalInput(text string) string {
 	if rest, ok := strings.CutPrefix(text, typedPrefix); ok {
 		line, _, _ := strings.Cut(rest, "\n")
 		if typed, err := strconv.Unquote(line); err == nil {
@@ -173,7 +173,7 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	// In a valid query, the unquoted text already has a meaning in LogsQL, which must be kept.
 	switch _, err := Parse(text, time.Time{}, nil); {
 	case e.validSource && negated:
-		e.noteNarrow(text)
+		e.recordNarrowNegation(text)
 		return true
 	case e.validSource && name != "":
 		filter = text
@@ -214,7 +214,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 	case e.pos == begin:
 	case operator.is(":"):
 		e.pos++
-		e.noteField(name)
+		e.recordUnknownField(name)
 		e.mayMatchWordsField = e.mayMatchWordsField || strings.HasSuffix(name, "*")
 		if name == "_time" {
 			e.skipTimeRange()
@@ -239,7 +239,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 
 // expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
 func (e *expander) expandComparison(name string, start int) {
-	e.noteField(name)
+	e.recordUnknownField(name)
 	field, operator := e.src[start:e.peek(-1).end], e.current().text
 	e.pos++
 	if e.current().is("=") && !e.current().spaceBefore {
@@ -271,7 +271,7 @@ func (e *expander) expandComparison(name string, start int) {
 	case operator != "=" && operator != "!=":
 		filter = operator + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
-		filter = joinOr("="+strconv.Quote(text), e.inNetwork(name, text, true))
+		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true))
 	case inner == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
@@ -321,16 +321,16 @@ func (e *expander) expandValue(name string, negated bool) {
 	if exact {
 		widened = ""
 		if !prefix {
-			widened = e.inNetwork(name, text, true)
+			widened = e.networkFilter(name, text, true)
 		}
 	}
 	switch {
 	case widened == "":
 	case negated:
-		e.noteNarrow(text)
+		e.recordNarrowNegation(text)
 	default:
 		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
-			if prefilter := candidates(text, prefix); prefilter != "" {
+			if prefilter := bloomPrefilter(text, prefix); prefilter != "" {
 				widened = prefilter + " " + widened
 				e.indexed = true
 			}
@@ -345,16 +345,16 @@ func filterFunctions() []string {
 		le_field len_range lt_field pattern_match pattern_match_full pattern_match_prefix pattern_match_suffix range re seq string_range value_type`)
 }
 
-// noteNarrow records a negated Chinese word or network for Expansion.Narrow. Negated terms are not widened, so they
+// recordNarrowNegation records a negated Chinese word or network for Expansion.Narrow. Negated terms are not widened, so they
 // exclude fewer events than the user may expect.
-func (e *expander) noteNarrow(text string) {
+func (e *expander) recordNarrowNegation(text string) {
 	if _, isNetwork := networkOf(text); (isNetwork || hasHan(text)) && !slices.Contains(e.narrowNegations, text) {
 		e.narrowNegations = append(e.narrowNegations, text)
 	}
 }
 
-// noteField records name for Expansion.Unknown if stored events may not have that field.
-func (e *expander) noteField(name string) {
+// recordUnknownField records name for Expansion.Unknown if stored events may not have that field.
+func (e *expander) recordUnknownField(name string) {
 	// Most logs have no message field, only their original line.
 	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&
 		!slices.Contains(e.unknown, name) {

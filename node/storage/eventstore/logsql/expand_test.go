@@ -35,7 +35,7 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 			if p, err := ParseFilter(x.Text, now()); x.Err != nil || err != nil || p.Match(row) != want {
 				t.Errorf("%s: want %t (%v, %v) as %s", q, want, x.Err, err, x.Text)
 			}
-			if Typed(x.Text) != q || Expand(x.Text).Text != x.Text {
+			if OriginalInput(x.Text) != q || Expand(x.Text).Text != x.Text {
 				t.Errorf("%s is lost or expanded twice in %s", q, x.Text)
 			}
 		}
@@ -140,10 +140,10 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 
 func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	x := Expand("sorce.ip:1 own=2 source.ip:3 x*:4 _time:5m !失败 !word -source.ip:10.0.0.0/8")
-	if !slices.Equal(x.Unknown, []string{"sorce.ip", "own"}) || !slices.Equal(x.Narrow, []string{"失败", "10.0.0.0/8"}) {
+	if !slices.Equal(x.UnknownFields, []string{"sorce.ip", "own"}) || !slices.Equal(x.NarrowNegations, []string{"失败", "10.0.0.0/8"}) {
 		t.Errorf("%+v", x)
 	}
-	if near, far := Nearest("sorce.ip"), Nearest("qqqq"); near != "source.ip" || far != "" {
+	if near, far := NearestField("sorce.ip"), NearestField("qqqq"); near != "source.ip" || far != "" {
 		t.Errorf("nearest: %q and %q", near, far)
 	}
 	for q, column := range map[string]int{"source.ip=1 (b": 14, "a：b （c": 6, `a"b"`: 2} {
@@ -199,7 +199,7 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 func TestExpansionKeepsSealedForms(t *testing.T) {
 	for _, typed := range []string{"zhang", "user.name:zhang", "user.name=zhang", "user.name!=zhang"} {
 		if q, err := Parse(Expand(typed).Text, now(), shouted{}); err != nil || !strings.Contains(q.Text, `"ZHANG"`) ||
-			q.Anywhere != (typed == "zhang") || !q.Selective {
+			q.ReadsOtherFields != (typed == "zhang") || !q.Selective {
 			t.Errorf("%s: %+v, %v", typed, q, err)
 		}
 	}

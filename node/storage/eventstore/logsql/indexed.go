@@ -15,13 +15,13 @@ const indexedWordsMax = 4
 // skips the rows that the bloom filters rule out. The query needs WordsField to be visible, so ok is false for a query
 // that could read or match that field.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
-	typed := Typed(text)
+	typed := OriginalInput(text)
 	x := Expand(typed)
 	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
 		return "", false
 	}
 	e := &expander{
-		rewriter:    rewriter{src: x.Signs, tok: tokenize(x.Signs)},
+		rewriter:    rewriter{src: x.Normalized, tok: tokenize(x.Normalized)},
 		validSource: x.valid,
 		widen:       true,
 		useIndex:    true,
@@ -33,7 +33,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	}
 	plain := e.out.String()
 	// the offset in plain at which the filters end and the pipes begin
-	at := len(plain) - len(x.Signs) + e.current().start
+	at := len(plain) - len(x.Normalized) + e.current().start
 	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
@@ -71,9 +71,9 @@ func hasOnlyPlainPipes(list []token) bool {
 	return true
 }
 
-// candidates returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
+// bloomPrefilter returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
 // filter finds the text. It returns "" if the text has no whole Latin word.
-func candidates(text string, prefix bool) string {
+func bloomPrefilter(text string, prefix bool) string {
 	if strings.ContainsAny(text, kelvin+longS) {
 		return ""
 	}

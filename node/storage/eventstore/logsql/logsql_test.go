@@ -65,8 +65,8 @@ func TestSealedValuesAreAskedForAsTheyStand(t *testing.T) {
 		q, err := Parse(in, now(), shouted{})
 		if err != nil {
 			t.Errorf("%s: %v", in, err)
-		} else if q.Text != want || q.Parts != parts {
-			t.Errorf("%s\n got %s (parts %t)\nwant %s", in, q.Text, q.Parts, want)
+		} else if q.Text != want || q.MatchesSubstring != parts {
+			t.Errorf("%s\n got %s (parts %t)\nwant %s", in, q.Text, q.MatchesSubstring, want)
 		}
 	}
 	f(`a !"b c"`, `*:(a or "A") !*:("b c" or "B C")`, false)

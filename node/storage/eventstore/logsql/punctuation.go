@@ -9,11 +9,11 @@ import (
 // normalizePunctuation replaces the full-width punctuation of a Chinese keyboard with that of LogsQL. Quoted text is
 // left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
 func normalizePunctuation(src string) *rewriter {
-	w := &rewriter{src: src, tok: tokenize(src)}
+	rw := &rewriter{src: src, tok: tokenize(src)}
 	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
-	for w.pos < len(w.tok) {
-		t := w.current()
-		if w.rewriteCurlyQuotes() || openLists == 0 && w.quoteSentence() {
+	for rw.pos < len(rw.tok) {
+		t := rw.current()
+		if rw.rewriteCurlyQuotes() || openLists == 0 && rw.quoteSentence() {
 			continue
 		}
 		ascii := t.text
@@ -25,21 +25,21 @@ func normalizePunctuation(src string) *rewriter {
 			ascii = ".[],"[i/3 : i/3+1]
 		}
 		switch {
-		case ascii == "[", ascii == "(" && w.afterRangeName(0):
+		case ascii == "[", ascii == "(" && rw.afterRangeName(0):
 			openLists++
 		case ascii == "(" &&
-			(openLists > 0 || w.pos > 0 && !t.spaceBefore && w.peek(-1).isWord() && !w.peek(-1).is("not", "and", "or")):
+			(openLists > 0 || rw.pos > 0 && !t.spaceBefore && rw.peek(-1).isWord() && !rw.peek(-1).is("not", "and", "or")):
 			openLists++
 		case (ascii == ")" || ascii == "]") && openLists > 0:
 			openLists--
 		}
 		if ascii != t.text {
-			w.replace(t.start, t.end, ascii)
+			rw.replace(t.start, t.end, ascii)
 		}
-		w.pos++
+		rw.pos++
 	}
-	w.replace(len(src), len(src), "")
-	return w
+	rw.replace(len(src), len(src), "")
+	return rw
 }
 
 // rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input

@@ -35,9 +35,9 @@ type Query struct {
 	Selective bool   // it filters on something other than time
 	From, To  int64  // its time range in ns; the minimum and maximum int64 where it is unbounded
 
-	Names    []string // fields that it names before the first "|"; "x*" means all with that prefix
-	Anywhere bool     // it may read other fields too, through a bare word, a subquery or a comparison of fields
-	Parts    bool     // it matches substrings or compares order, which cannot work on encrypted values
+	FieldNames       []string // fields that it names before the first "|"; "x*" means all with that prefix
+	ReadsOtherFields bool     // it may read other fields too, through a bare word, a subquery or a comparison of fields
+	MatchesSubstring bool     // it matches substrings or compares order, which cannot work on encrypted values
 }
 
 // Parse validates a query and rewrites it for the engine. Relative times count from now. sealed is nil if the store
@@ -48,13 +48,13 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 		return nil, err
 	}
 	q := &Query{
-		Text:      addChinaZone(w.out.String()),
-		Piped:     w.current().is("|"),
-		Selective: w.selective,
-		Names:     w.names,
-		Parts:     w.matchesSubstring,
+		Text:             addChinaZone(w.out.String()),
+		Piped:            w.current().is("|"),
+		Selective:        w.selective,
+		FieldNames:       w.fieldNames,
+		MatchesSubstring: w.matchesSubstring,
 	}
-	q.Anywhere = w.anywhere ||
+	q.ReadsOtherFields = w.hasBareWord ||
 		slices.ContainsFunc(w.tok, func(t token) bool {
 			return t.is("|", "options", "eq_field", "le_field", "lt_field")
 		})
@@ -148,7 +148,7 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	if err := checkTimeRanges(w.src, now); err != nil {
 		return nil, err
 	}
-	out := &Filter{source: text, filter: f, hasTime: w.timed, id: w.requiredEventID()}
+	out := &Filter{source: text, filter: f, hasTime: w.hasTimeFilter, id: w.requiredEventID()}
 	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
 		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
 		// is evaluated separately.
@@ -163,8 +163,8 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 // String returns the filter as it was written.
 func (f *Filter) String() string { return f.source }
 
-// All reports whether the filter matches every event.
-func (f *Filter) All() bool { return f.timeFilter == nil && f.filter.String() == "*" }
+// MatchesAll reports whether the filter matches every event.
+func (f *Filter) MatchesAll() bool { return f.timeFilter == nil && f.filter.String() == "*" }
 
 // ID returns the event.id that every match must have, or "" if there is none. Readers use it to skip data that cannot
 // contain that event.

@@ -25,13 +25,13 @@ type rewriter struct {
 	hasTopLevelOr    bool   // an "or" occurs outside brackets
 	splitTimes       bool   // move top-level time filters from out to timeFilters
 	timeFilters      string // the time filters removed by splitTimes
-	timed            bool   // the query has a time filter
+	hasTimeFilter    bool   // the query has a time filter
 	selective        bool   // the query has a filter other than time and "*"
 	sealed           Sealed // nil if the store encrypts no values
 	fieldName        string // field of the current filter; "" for any field
-	names            []string
+	fieldNames       []string
 	matchesSubstring bool // a filter matches part of a value, or compares order
-	anywhere         bool // a filter names no field
+	hasBareWord      bool // a filter names no field
 	syntaxErr        *Error
 }
 
@@ -40,24 +40,24 @@ type edit struct{ source, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
 func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
-	w := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, sealed: sealed}
-	if w.current().is("options") && w.peek(1).is("(") {
-		w.pos++
-		w.skipBrackets()
+	r := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, sealed: sealed}
+	if r.current().is("options") && r.peek(1).is("(") {
+		r.pos++
+		r.skipBrackets()
 	}
-	for w.pos < len(w.tok) && !w.current().is("|", ";") {
-		before := w.pos
-		operator := w.atOperator()
-		w.hasTopLevelOr = w.hasTopLevelOr || operator && w.current().is("or")
-		if !operator && !w.current().is(")") {
-			w.rewriteFilter(false)
+	for r.pos < len(r.tok) && !r.current().is("|", ";") {
+		before := r.pos
+		operator := r.atOperator()
+		r.hasTopLevelOr = r.hasTopLevelOr || operator && r.current().is("or")
+		if !operator && !r.current().is(")") {
+			r.rewriteFilter(false)
 		}
-		if w.pos == before {
-			w.pos++
+		if r.pos == before {
+			r.pos++
 		}
 	}
-	w.replace(len(src), len(src), "")
-	return w
+	r.replace(len(src), len(src), "")
+	return r
 }
 
 func (r *rewriter) peek(n int) token {
@@ -187,7 +187,7 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 		return
 	}
 	r.selective = true
-	r.anywhere = true
+	r.hasBareWord = true
 	r.replace(first.start, first.start, "*:")
 	r.rewriteValue()
 }
@@ -262,17 +262,17 @@ func (r *rewriter) rewriteValue() {
 // the name.
 func (r *rewriter) rewriteField(name string, start int) {
 	outer := r.fieldName
-	r.fieldName, r.names = name, append(r.names, name)
+	r.fieldName, r.fieldNames = name, append(r.fieldNames, name)
 	defer func() { r.fieldName = outer }()
 	value := r.current()
 	if name != "_time" {
 		r.selective = r.selective || !value.is("*")
 	}
-	known, _ := event.Lookup(name)
-	_, isList := known.Type()
+	standardName, _ := event.Lookup(name)
+	_, isList := standardName.Type()
 	switch {
 	case name == "_time":
-		r.timed = true
+		r.hasTimeFilter = true
 		r.skipTimeRange()
 		if r.splitTimes && r.depth == 1 {
 			end := r.peek(-1).end

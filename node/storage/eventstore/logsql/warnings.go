@@ -22,7 +22,7 @@ func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 // field; it is nil if the query is for future records.
 func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
-	for _, name := range e.Unknown[:min(len(e.Unknown), warningsMax)] {
+	for _, name := range e.UnknownFields[:min(len(e.UnknownFields), warningsMax)] {
 		w := Warning{Code: "unknown_field", Term: name, Text: fmt.Sprintf("no stored record has the field %q", name)}
 		if lacks == nil && isStandardField(name) {
 			continue
@@ -31,13 +31,13 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 		} else if !lacks(name) {
 			continue
 		}
-		w.Suggestion = Nearest(name)
+		w.Suggestion = NearestField(name)
 		if w.Suggestion != "" {
 			w.Text += "; did you mean " + w.Suggestion + "?"
 		}
 		list = append(list, w)
 	}
-	for _, term := range e.Narrow[:min(len(e.Narrow), warningsMax)] {
+	for _, term := range e.NarrowNegations[:min(len(e.NarrowNegations), warningsMax)] {
 		wide := substring(term)
 		if p, ok := networkOf(term); ok && p.Addr().Is4() {
 			wide = "ipv4_range(" + strconv.Quote(term) + ")"

@@ -37,22 +37,22 @@ func holdsText(name string) bool {
 // widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, isNetwork := networkOf(text); isNetwork && !prefix {
-		return e.inNetwork(name, text, false)
+		return e.networkFilter(name, text, false)
 	}
-	filter := inText(name, text, prefix)
+	filter := wordInTextFilter(name, text, prefix)
 	if stored := storedIPv6(text); stored != "" && !prefix {
 		if filter != "" {
 			filter += " or "
 		}
-		filter += joinOr(strconv.Quote(stored), inText(name, stored, false))
+		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false))
 	}
 	return filter
 }
 
-// inText returns a filter for a word inside free text, or "" if the field holds no text. The engine splits words only
+// wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits words only
 // at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster than its
 // regular expressions, and therefore comes first.
-func inText(name, text string, prefix bool) string {
+func wordInTextFilter(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
 	}
@@ -139,9 +139,9 @@ func storedIPv6(text string) string {
 	return ""
 }
 
-// inNetwork returns a filter for the addresses of a network, or for an address in non-canonical form. It returns "" if
+// networkFilter returns a filter for the addresses of a network, or for an address in non-canonical form. It returns "" if
 // text is neither. Unless wholeValue is set, addresses inside text match too.
-func (e *expander) inNetwork(name, text string, wholeValue bool) string {
+func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	if stored := storedIPv6(text); stored != "" {
 		return "=" + strconv.Quote(stored)
 	}
@@ -190,8 +190,8 @@ func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 		" ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
 }
 
-// Nearest returns the standard field that a name was probably meant to be, "" if none is close.
-func Nearest(name string) string {
+// NearestField returns the standard field that a name was probably meant to be, "" if none is close.
+func NearestField(name string) string {
 	if name == "message" {
 		return event.EventOriginal.String()
 	}

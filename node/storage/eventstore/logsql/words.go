@@ -21,9 +21,9 @@ const (
 
 	// A hash is written as two of 4 096 Tangut letters. The engine treats them as a word, and a search for ordinary
 	// text in every field cannot match them.
-	hashFirst  = 0x17000
-	hashBits   = 12
-	scanMarker = string(rune(hashFirst)) // replaces the list in a row that must be scanned
+	firstHashLetter = 0x17000
+	hashBits        = 12
+	scanMarker      = string(rune(firstHashLetter)) // replaces the list in a row that must be scanned
 
 	// Case-insensitive regular expressions match these two characters as k and s.
 	kelvin, longS = "\u212a", "\u017f"
@@ -92,8 +92,8 @@ func (w *Words) Add(value []byte) {
 		// List a word in mixed case, other than a capitalised one, and any word with letters that touches non-ASCII
 		// text.
 		if letters&lowerCase != 0 && rest&upperCase != 0 || nextToNonASCII && letters != 0 {
-			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
-				w.hashes = append(w.hashes, sum)
+			if hash := wordHash(value[begin:i]); !slices.Contains(w.hashes, hash) {
+				w.hashes = append(w.hashes, hash)
 				w.mustScan = len(w.hashes) > wordsMax
 			}
 		}
@@ -110,28 +110,28 @@ func (w *Words) Append(b []byte) []byte {
 	if w.mustScan {
 		return append(b, scanMarker...)
 	}
-	for i, sum := range w.hashes {
+	for i, hash := range w.hashes {
 		if i > 0 {
 			b = append(b, ' ')
 		}
-		b = appendHash(b, sum)
+		b = appendHash(b, hash)
 	}
 	return b
 }
 
 // wordHash returns the case-insensitive FNV-1a hash of an ASCII word, folded to the bits of two Tangut letters.
 func wordHash(word []byte) uint32 {
-	sum := uint32(2166136261)
+	hash := uint32(2166136261)
 	for _, c := range word {
-		sum = (sum ^ uint32(c|0x20)) * 16777619
+		hash = (hash ^ uint32(c|0x20)) * 16777619
 	}
-	return (sum ^ sum>>(2*hashBits)) & (1<<(2*hashBits) - 1)
+	return (hash ^ hash>>(2*hashBits)) & (1<<(2*hashBits) - 1)
 }
 
-func appendHash(b []byte, sum uint32) []byte {
-	return utf8.AppendRune(utf8.AppendRune(b, hashFirst+rune(sum>>hashBits)), hashFirst+rune(sum&(1<<hashBits-1)))
+func appendHash(b []byte, hash uint32) []byte {
+	return utf8.AppendRune(utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits)), firstHashLetter+rune(hash&(1<<hashBits-1)))
 }
 
 func hasHashLetter(text string) bool {
-	return strings.ContainsFunc(text, func(r rune) bool { return r >= hashFirst && r < hashFirst+1<<hashBits })
+	return strings.ContainsFunc(text, func(r rune) bool { return r >= firstHashLetter && r < firstHashLetter+1<<hashBits })
 }
