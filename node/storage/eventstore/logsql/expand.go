@@ -46,6 +46,7 @@ func Expand(text string) Expansion {
 	if x.Err != nil {
 		return x
 	}
+	// The corrected query is valid, so expand it again, this time widening its search terms.
 	e := expand(x.Normalized, valid, true)
 	x.UnknownFields = e.unknown
 	x.NarrowNegations = e.narrowNegations
@@ -97,9 +98,9 @@ type expander struct {
 
 	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	useIndex           bool // put a bloom filter lookup (see candidates) before each case-insensitive word
+	useIndex           bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
 	indexed            bool // at least one such lookup was added
-	mayMatchWordsField bool // a filter on several fields is not plain text, so it might match WordsField
+	mayMatchWordsField bool // a filter on several fields is not plain text, so it might match the internal column WordsField
 }
 
 // expand runs an expander over src. valid means that src is already valid LogsQL. With widen, search terms also get the
@@ -309,7 +310,8 @@ func (e *expander) expandValue(name string, negated bool) {
 	}
 	text := e.readCompound(false)
 	prefix := e.pos == end-1 && e.current().is("*")
-	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition.
+	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
+	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
 	isPlainText := e.pos == end || prefix
 	e.mayMatchWordsField = e.mayMatchWordsField ||
 		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
@@ -345,15 +347,15 @@ func filterFunctions() []string {
 		le_field len_range lt_field pattern_match pattern_match_full pattern_match_prefix pattern_match_suffix range re seq string_range value_type`)
 }
 
-// recordNarrowNegation records a negated Chinese word or network for Expansion.Narrow. Negated terms are not widened, so they
-// exclude fewer events than the user may expect.
+// recordNarrowNegation records a negated Chinese word or network for Expansion.NarrowNegations. Negated terms are not
+// widened, so they exclude fewer events than the user may expect.
 func (e *expander) recordNarrowNegation(text string) {
 	if _, isNetwork := networkOf(text); (isNetwork || hasHan(text)) && !slices.Contains(e.narrowNegations, text) {
 		e.narrowNegations = append(e.narrowNegations, text)
 	}
 }
 
-// recordUnknownField records name for Expansion.Unknown if stored events may not have that field.
+// recordUnknownField records name for Expansion.UnknownFields if stored events may not have that field.
 func (e *expander) recordUnknownField(name string) {
 	// Most logs have no message field, only their original line.
 	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&

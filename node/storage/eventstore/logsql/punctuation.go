@@ -25,6 +25,8 @@ func normalizePunctuation(src string) *rewriter {
 			ascii = ".[],"[i/3 : i/3+1]
 		}
 		switch {
+		// A list is opened by a square bracket, or by a parenthesis that follows a range name, is inside another list,
+		// or is attached to a function name.
 		case ascii == "[", ascii == "(" && rw.afterRangeName(0):
 			openLists++
 		case ascii == "(" &&

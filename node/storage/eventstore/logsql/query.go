@@ -149,6 +149,7 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 		return nil, err
 	}
 	out := &Filter{source: text, filter: f, hasTime: w.hasTimeFilter, id: w.requiredEventID()}
+	// Rewrite again, this time with the top-level time filters split off.
 	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
 		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
 		// is evaluated separately.

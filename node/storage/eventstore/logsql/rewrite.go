@@ -56,10 +56,12 @@ func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
 			r.pos++
 		}
 	}
+	// Copy the rest of the source to the output.
 	r.replace(len(src), len(src), "")
 	return r
 }
 
+// peek returns the token n places from the current one, or an empty token past the end.
 func (r *rewriter) peek(n int) token {
 	if r.pos+n < len(r.tok) {
 		return r.tok[r.pos+n]
@@ -148,7 +150,7 @@ func (r *rewriter) rewriteFilter(named bool) {
 			}
 		}
 		r.pos++
-	case named && (r.fieldName != "" || !r.atFieldName()): // after an empty name, the engine accepts another
+	case named && (r.fieldName != "" || !r.atFieldName()): // The field is known, so a value follows. The exception is an empty field name, after which the engine accepts another name.
 		r.rewriteValue()
 	default:
 		r.rewriteFieldOrWord(first)
@@ -188,6 +190,7 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 	}
 	r.selective = true
 	r.hasBareWord = true
+	// A bare word searches every field.
 	r.replace(first.start, first.start, "*:")
 	r.rewriteValue()
 }
@@ -349,6 +352,7 @@ func (r *rewriter) requiredEventID() string {
 
 // parseSeverity returns the severity with the given Chinese or English name.
 func parseSeverity(word string) (event.Severity, bool) {
+	// Each row holds a Chinese and an English name, in order of severity from 1. The third slot is unused.
 	for i, names := range [...][3]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
 		if strings.EqualFold(word, names[0]) || strings.EqualFold(word, names[1]) {
 			return event.Severity(i + 1), true

@@ -49,9 +49,9 @@ func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	return filter
 }
 
-// wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits words only
-// at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster than its
-// regular expressions, and therefore comes first.
+// wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits
+// words only at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster
+// than its regular expressions, and therefore comes first.
 func wordInTextFilter(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
@@ -64,6 +64,7 @@ func wordInTextFilter(name, text string, prefix bool) string {
 		prefilter = caseInsensitivePrefilter(text)
 	}
 	switch {
+	// Text without Chinese characters must match at word boundaries.
 	case !hasHan(text):
 		if isASCIIWordByte(text[0]) {
 			pattern = `\b` + pattern
@@ -71,6 +72,7 @@ func wordInTextFilter(name, text string, prefix bool) string {
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
 			pattern += `(?:\W|$)` // not \b: the engine matches the rest after a literal prefix separately
 		}
+	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:
 		return prefilter
 	}
@@ -139,8 +141,8 @@ func storedIPv6(text string) string {
 	return ""
 }
 
-// networkFilter returns a filter for the addresses of a network, or for an address in non-canonical form. It returns "" if
-// text is neither. Unless wholeValue is set, addresses inside text match too.
+// networkFilter returns a filter for the addresses of a network, or for an address in non-canonical form. It returns ""
+// if text is neither. Unless wholeValue is set, addresses inside text match too.
 func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	if stored := storedIPv6(text); stored != "" {
 		return "=" + strconv.Quote(stored)
@@ -190,7 +192,7 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 		" ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
 }
 
-// NearestField returns the standard field that a name was probably meant to be, "" if none is close.
+// NearestField returns the standard field that a name was probably meant to be, or "" if none is close.
 func NearestField(name string) string {
 	if name == "message" {
 		return event.EventOriginal.String()

@@ -83,6 +83,7 @@ func (w *Words) Add(value []byte) {
 			i++
 			continue
 		}
+		// first holds the classes of the word's first byte, and rest those of all its other bytes.
 		begin, rest := i, uint8(0)
 		for i++; i < len(value) && byteKinds[value[i]]&inWord != 0; i++ {
 			rest |= byteKinds[value[i]]
