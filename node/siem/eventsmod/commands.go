@@ -200,7 +200,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	}
 	problems := len(journalFindings.Damaged) + len(journalFindings.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range storeFindings {
-		problems += len(s.Damaged) + len(s.Changed)
+		problems += len(s.Damaged) + len(s.BadManifests)
 	}
 	if err == nil && problems > 0 {
 		return command.Exit(command.ExitFailed)

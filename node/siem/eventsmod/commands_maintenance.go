@@ -97,7 +97,7 @@ func verifyStore(
 		lines = append(lines, s.class,
 			e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days,
 				found.Bytes>>20, found.Parts, found.Unsigned))
-		for _, day := range found.Changed {
+		for _, day := range found.BadManifests {
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
 		for _, d := range found.Damaged {
@@ -132,7 +132,7 @@ Events on storage nodes or at store.url are not copied: the exit code is then 1.
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			return copyStore(ctx, e, args,
-				"to", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
+				"to", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.CopySummary, error) {
 					return maintenance.Backup(ctx, s.dir, backupDir, s.class, s.engine, vault)
 				})
 		},
@@ -149,9 +149,9 @@ in too, without duplicates. The node must belong to the site that made the backu
     fengsui store restore --from /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			return copyStore(ctx, e, args,
-				"from", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
+				"from", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.CopySummary, error) {
 					if _, err := os.Stat(backupDir); errors.Is(err, os.ErrNotExist) {
-						return maintenance.Copied{}, nil
+						return maintenance.CopySummary{}, nil
 					}
 					return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, vault)
 				})
@@ -166,7 +166,7 @@ func copyStore(
 	e command.Env,
 	args []string,
 	flagName string,
-	copyClass func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error),
+	copyClass func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.CopySummary, error),
 ) error {
 	flags := command.NewFlags(e).ForNode()
 	backupRoot := flags.String(flagName, "", "directory of the backup")
@@ -186,7 +186,7 @@ func copyStore(
 	if err != nil {
 		return err
 	}
-	all := map[string]maintenance.Copied{}
+	all := map[string]maintenance.CopySummary{}
 	var damage error
 	progress := e.Progress()
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
@@ -195,12 +195,12 @@ func copyStore(
 		copied, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
 		progress.Done()
 		all[s.class] = copied
-		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.Had, copied.Bytes>>20, strings.Join(copied.Skipped, " "))
+		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.AlreadyPresent, copied.Bytes>>20, strings.Join(copied.Skipped, " "))
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
 		// Kept lists earlier backups of days that were kept, because they may hold events that the store no longer has.
-		for _, day := range copied.Kept {
+		for _, day := range copied.Archived {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)
 		}

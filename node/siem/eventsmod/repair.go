@@ -24,10 +24,10 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 	}
 	for _, r := range done {
 		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Why)
-		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, Aside: r.Aside}
+		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, Aside: r.QuarantinePath}
 		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
 		// Aside is the path to which the damaged part was moved. If nothing was moved, the damage counts as recovered.
-		if r.Aside == "" {
+		if r.QuarantinePath == "" {
 			loss.Restored = time.Now()
 		}
 		m.Inventory.Report(loss)

@@ -112,7 +112,7 @@ func (m *Module) attestStore(ctx context.Context) error {
 		case <-time.After(attestInterval):
 		}
 		for _, s := range m.Store.States() {
-			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(),
+			if err := maintenance.SignDays(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(),
 				sign, verify); err != nil && ctx.Err() == nil {
 				m.Log.Error("events could not be signed", "class", s.Class, "error", err)
 			}

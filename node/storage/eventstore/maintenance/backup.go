@@ -27,27 +27,27 @@ const (
 	dayIndexFile    = "day" + encryptedSuffix
 )
 
-// Copied summarizes a backup or a restore.
-type Copied struct {
-	Days  int   `json:"days"`
-	Parts int   `json:"parts"` // parts copied by this run
-	Had   int   `json:"had"`   // parts that were already present
-	Bytes int64 `json:"bytes"` // size of the copied parts
+// CopySummary summarizes a backup or a restore.
+type CopySummary struct {
+	Days           int   `json:"days"`
+	Parts          int   `json:"parts"` // parts copied by this run
+	AlreadyPresent int   `json:"had"`   // parts that were already present
+	Bytes          int64 `json:"bytes"` // size of the copied parts
 	// Skipped lists the days that were not fully restored, because the store may already have the events.
 	Skipped []string `json:"skipped,omitempty"`
-	// Kept lists earlier backups of days that were kept, because they may hold events that the store no longer has.
-	Kept    []string `json:"kept,omitempty"`
-	Damaged []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
+	// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer has.
+	Archived []string `json:"kept,omitempty"`
+	Damaged  []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
 // Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
 // engine, and engine is nil if that is not running. name identifies the storage; the files of one storage cannot be
 // decrypted as those of another.
-func Backup(ctx context.Context, dir, to, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
+func Backup(ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault) (out CopySummary, err error) {
 	days, err := Days(dir)
 	for _, day := range days {
 		if err = ctx.Err(); err == nil {
-			err = backupDay(ctx, dir, to, name, day, engine, vault, &out)
+			err = backupDay(ctx, dir, to, storageName, day, engine, vault, &out)
 		}
 		if err != nil {
 			return out, fmt.Errorf("copy the events of %s: %w", day, err)
@@ -58,7 +58,7 @@ func Backup(ctx context.Context, dir, to, name string, engine Engine, vault seal
 }
 
 func backupDay(
-	ctx context.Context, dir, to, name, day string, engine Engine, vault sealfile.Vault, out *Copied,
+	ctx context.Context, dir, to, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
 ) (err error) {
 	from := dayPath(dir, day)
 	target := filepath.Join(to, day)
@@ -73,7 +73,7 @@ func backupDay(
 	if err != nil {
 		return err
 	}
-	old, err := readDayIndex(target, name, day, vault)
+	old, err := readDayIndex(target, storageName, day, vault)
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
@@ -84,7 +84,7 @@ func backupDay(
 		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
 			return err
 		}
-		out.Kept = append(out.Kept, archivedName)
+		out.Archived = append(out.Archived, archivedName)
 	}
 	if err := os.MkdirAll(target, 0o700); err != nil {
 		return err
@@ -98,10 +98,10 @@ func backupDay(
 		if info, err := os.Stat(filepath.Join(target,
 			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
 			current.Parts[p] = info.Size()
-			out.Had++
+			out.AlreadyPresent++
 			continue
 		}
-		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault, encryptionPurpose(name, day, p),
+		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault, encryptionPurpose(storageName, day, p),
 			func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
 		if err != nil {
 			return err
@@ -111,7 +111,7 @@ func backupDay(
 	}
 	text, err := json.Marshal(current)
 	if err == nil {
-		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(name, day, ""),
+		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(storageName, day, ""),
 			func(w io.Writer) error {
 				_, err := w.Write(text)
 				return err
@@ -148,8 +148,8 @@ func newDayIndex(dir, from, day string) (dayIndex, error) {
 }
 
 // encryptionPurpose returns the string that binds an encrypted file to its storage, day and part.
-func encryptionPurpose(name, day, part string) string {
-	return "event store " + name + " " + day + " " + part
+func encryptionPurpose(storageName, day, part string) string {
+	return "event store " + storageName + " " + day + " " + part
 }
 
 // writeEncrypted writes an encrypted file atomically.
@@ -179,15 +179,15 @@ func packPart(w io.Writer, part string) error {
 		return err
 	}
 	out := tar.NewWriter(w)
-	for _, name := range names {
-		if err := packFile(out, filepath.Join(part, name), name); err != nil {
+	for _, fileName := range names {
+		if err := packFile(out, filepath.Join(part, fileName), fileName); err != nil {
 			return err
 		}
 	}
 	return out.Close()
 }
 
-func packFile(out *tar.Writer, path, name string) error {
+func packFile(out *tar.Writer, path, fileName string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -195,7 +195,7 @@ func packFile(out *tar.Writer, path, name string) error {
 	defer f.Close()
 	info, err := f.Stat()
 	if err == nil {
-		err = out.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: info.Size(), Typeflag: tar.TypeReg})
+		err = out.WriteHeader(&tar.Header{Name: fileName, Mode: 0o600, Size: info.Size(), Typeflag: tar.TypeReg})
 	}
 	if err == nil {
 		_, err = io.Copy(out, f)

@@ -18,9 +18,9 @@ import (
 
 // Sizes of the units in which events are moved.
 const (
-	chunkRows = 200_000 // rows between two checkpoints
-	batchRows = 2000
-	batchSize = 1 << 20
+	chunkRows  = 200_000 // rows between two checkpoints
+	batchRows  = 2000
+	batchBytes = 1 << 20
 )
 
 // Move copies the events of one node's local store to a cluster, oldest first. It saves checkpoints on disk. After an
@@ -52,7 +52,7 @@ func moveFilter(class event.Class) string {
 
 // Run moves all events, or resumes an interrupted move. days lists the stored days of a class.
 func (m *Move) Run(
-	ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error),
+	ctx context.Context, classNames map[event.Class]string, days func(class string) ([]string, error),
 ) (rows uint64, err error) {
 	checkpoint := moveCheckpoint{Done: map[string]time.Time{}}
 	text, err := os.ReadFile(filepath.Join(m.Dir, checkpointFile))
@@ -63,24 +63,24 @@ func (m *Move) Run(
 		return 0, fmt.Errorf("read the event migration progress: %w", err)
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		name := classes[class]
-		list, err := days(name)
+		className := classNames[class]
+		list, err := days(className)
 		if err != nil {
 			return rows, err
 		}
-		_, dedupe := checkpoint.Done[name] // an earlier run was interrupted, or has finished
+		_, dedupe := checkpoint.Done[className] // an earlier run was interrupted, or has finished
 		for _, day := range list {
 			at, err := time.Parse(dayLayout, day)
 			if err != nil {
 				return rows, err
 			}
-			n, err := m.moveDay(ctx, class, name, at, &checkpoint, &dedupe)
+			n, err := m.moveDay(ctx, class, className, at, &checkpoint, &dedupe)
 			rows += n
 			if err != nil {
-				return rows, fmt.Errorf("move the %s of %s: %w", name, at.Format(time.DateOnly), err)
+				return rows, fmt.Errorf("move the %s of %s: %w", className, at.Format(time.DateOnly), err)
 			}
 			if m.OnDayDone != nil {
-				m.OnDayDone(name, at, n)
+				m.OnDayDone(className, at, n)
 			}
 		}
 	}
@@ -90,10 +90,10 @@ func (m *Move) Run(
 // moveDay moves one day in chunks of whole minutes, each with about chunkRows rows, and saves a checkpoint after each.
 // *dedupe applies only to the first chunk, which an earlier run may have moved in part.
 func (m *Move) moveDay(
-	ctx context.Context, class event.Class, name string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
+	ctx context.Context, class event.Class, className string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
 ) (rows uint64, err error) {
 	begin, end := day, day.Add(24*time.Hour)
-	if done := checkpoint.Done[name]; done.After(begin) {
+	if done := checkpoint.Done[className]; done.After(begin) {
 		begin = done
 	}
 	if !begin.Before(end) {
@@ -121,15 +121,15 @@ func (m *Move) moveDay(
 		*dedupe = false
 		begin = next
 		count = 0
-		if err := m.saveCheckpoint(checkpoint, name, next); err != nil {
+		if err := m.saveCheckpoint(checkpoint, className, next); err != nil {
 			return rows, err
 		}
 	}
-	return rows, m.saveCheckpoint(checkpoint, name, end)
+	return rows, m.saveCheckpoint(checkpoint, className, end)
 }
 
-func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, name string, done time.Time) error {
-	checkpoint.Done[name] = done
+func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, className string, done time.Time) error {
+	checkpoint.Done[className] = done
 	text, err := json.Marshal(checkpoint)
 	if err != nil {
 		return err
@@ -177,7 +177,7 @@ func (m *Move) moveChunk(
 		for _, v := range r {
 			size += len(v.Name) + len(v.Text)
 		}
-		if len(batch) >= batchRows || size >= batchSize {
+		if len(batch) >= batchRows || size >= batchBytes {
 			return send()
 		}
 		return nil

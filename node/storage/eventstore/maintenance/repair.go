@@ -26,9 +26,9 @@ var (
 
 // Repaired describes damage that Repair has handled.
 type Repaired struct {
-	Path  string // of the part or the list of parts
-	Aside string // its path in quarantine; "" if nothing was left of it
-	Why   string
+	Path           string // of the part or the list of parts
+	QuarantinePath string // its path in quarantine; "" if nothing was left of it
+	Why            string
 }
 
 // Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
@@ -92,7 +92,7 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 			// first; usually there is none, so the error is ignored.
 			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
-		found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
+		found.QuarantinePath, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
 		if err != nil {
 			return err
 		}

@@ -20,7 +20,7 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 	}
 	root, today := filled(t)
 	whole, day := filepath.Join(root, "logs"), today.Add(-24*time.Hour).Format(dayLayout)
-	must(Attest(t.Context(), whole, today.Add(26*time.Hour), sign, signed))
+	must(SignDays(t.Context(), whole, today.Add(26*time.Hour), sign, signed))
 	if done, err := Repair(t.Context(), whole, "no space left in data/partitions/"+day+"/datadb/0123456789ABCDEF",
 		signed); err != nil || len(done) > 0 {
 		t.Fatalf("a sound store: %+v, %v", done, err)

@@ -22,7 +22,7 @@ import (
 
 // Restore restores the days of a backup that the storage lacks. If no engine is running, it also adds missing parts to
 // existing days. Damaged items in the backup are reported, and do not prevent the rest from being restored.
-func Restore(ctx context.Context, from, dir, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
+func Restore(ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault) (out CopySummary, err error) {
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return out, fmt.Errorf("read the backup: %w", err)
@@ -30,7 +30,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 	for _, e := range entries {
 		// An earlier backup of a day that Backup kept is named day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
-		index, err := readDayIndex(filepath.Join(from, e.Name()), name, day, vault)
+		index, err := readDayIndex(filepath.Join(from, e.Name()), storageName, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // an interrupted backup, or not a day
 		}
@@ -50,7 +50,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 		stagingDir := filepath.Join(dir, "restored", day)
 		disjoint := false
 		if err = ctx.Err(); err == nil {
-			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, name, day, index, vault, &out)
+			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, storageName, day, index, vault, &out)
 		}
 		if err == nil {
 			disjoint, err = addSources(dir, day, index.Sources)
@@ -71,7 +71,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 // mergeDay moves an unpacked day into the store. The store may already have that day, for example the day of a
 // disaster. It then gains all parts if the sources are disjoint, and otherwise only the parts whose time range overlaps
 // none of its own, so that no event is duplicated.
-func mergeDay(stagingDir, dayDir string, disjoint bool, out *Copied) error {
+func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ func overlaps(part, dayDir string, have []string) bool {
 	})
 }
 
-func unpackDay(from, stagingDir, name, day string, index dayIndex, vault sealfile.Vault, out *Copied) error {
+func unpackDay(from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary) error {
 	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func unpackDay(from, stagingDir, name, day string, index dayIndex, vault sealfil
 			return fmt.Errorf("%q is not a part", p)
 		}
 		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
-			vault, encryptionPurpose(name, day, p))
+			vault, encryptionPurpose(storageName, day, p))
 		if err == nil {
 			intact = append(intact, p)
 			out.Bytes = out.Bytes + size

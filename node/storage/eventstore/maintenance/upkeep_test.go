@@ -119,12 +119,12 @@ func signed(text, signature []byte) error {
 func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	root, today := filled(t)
 	dir := filepath.Join(root, "logs")
-	if err := Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
+	if err := SignDays(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
 		t.Fatal(err)
 	}
 	found, err := Verify(t.Context(), dir, signed)
 	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 ||
-		len(found.Damaged)+len(found.Changed) != 0 {
+		len(found.Damaged)+len(found.BadManifests) != 0 {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	day := today.Add(-48 * time.Hour).Format(dayLayout) // yesterday is still open for an hour after midnight
@@ -142,7 +142,7 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 		t.Fatal(err)
 	}
 	// it does not sign the damage
-	if err := Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
+	if err := SignDays(t.Context(), dir, today.Add(26*time.Hour), sign, signed); err != nil {
 		t.Fatal(err)
 	}
 	found, err = Verify(t.Context(), dir, signed)
@@ -172,7 +172,7 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err := os.WriteFile(manifest, []byte(day+"\nsignature AAAA\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if found, err = Verify(t.Context(), dir, signed); err != nil || len(found.Changed) != 1 || found.Changed[0] != day {
+	if found, err = Verify(t.Context(), dir, signed); err != nil || len(found.BadManifests) != 1 || found.BadManifests[0] != day {
 		t.Errorf("a forged manifest: %+v, %v", found, err)
 	}
 }
@@ -187,11 +187,11 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 		t.Fatalf("the engine runs: %v, %v", days, err)
 	}
 	first, err := Backup(t.Context(), filepath.Join(root, "logs"), to, "logs", days, vault)
-	if err != nil || first.Days != 3 || first.Parts < 6 || first.Had != 0 {
+	if err != nil || first.Days != 3 || first.Parts < 6 || first.AlreadyPresent != 0 {
 		t.Fatalf("%+v, %v", first, err)
 	}
 	again, err := Backup(t.Context(), filepath.Join(root, "logs"), to, "logs", days, vault)
-	if err != nil || again.Parts != 0 || again.Had != first.Parts {
+	if err != nil || again.Parts != 0 || again.AlreadyPresent != first.Parts {
 		t.Fatalf("a second one copies %+v, %v", again, err)
 	}
 	stop()
@@ -237,7 +237,7 @@ func TestTheDayOfTheDisasterComesBackBesideWhatCameSince(t *testing.T) {
 	}
 	stop()
 	if hasty, err := Backup(t.Context(), filepath.Join(anew, "logs"), to, "logs", nil,
-		vault); err != nil || len(hasty.Kept) != 1 {
+		vault); err != nil || len(hasty.Archived) != 1 {
 		t.Fatalf("a backup of the new machine, before anything is back: %+v, %v", hasty, err)
 	}
 	for _, days := range []int{3, 0} {
@@ -268,7 +268,7 @@ func TestDamageInABackupKeepsNothingElseBackAndIsMended(t *testing.T) {
 		t.Errorf("%+v, %v", back, err)
 	}
 	if again, err := Backup(t.Context(), dir, to, "logs", nil,
-		vault); err != nil || again.Parts != 1 || len(again.Kept) > 0 {
+		vault); err != nil || again.Parts != 1 || len(again.Archived) > 0 {
 		t.Errorf("the next backup: %+v, %v", again, err)
 	}
 }
@@ -278,7 +278,7 @@ func TestAPartCutShortIsFoundBeforeItIsSigned(t *testing.T) {
 	dir := filepath.Join(root, "logs")
 	files, _ := filepath.Glob(filepath.Join(dayPath(dir, today.Format(dayLayout)), "datadb", "*", "timestamps.bin"))
 	if err := errors.Join(os.Truncate(files[0], 1),
-		Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
+		SignDays(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
 		t.Fatal(err)
 	}
 	if found, err := Verify(t.Context(), dir, signed); err != nil || len(found.Damaged) != 1 {

@@ -53,9 +53,9 @@ func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error)
 	return out, nil
 }
 
-// Attest signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
+// SignDays signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
 // has been damaged since is not signed again.
-func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
+func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
 	days, err := Days(dir)
 	var errs []error
 	for _, day := range days {
@@ -65,7 +65,7 @@ func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, verif
 		if isStillWritten(day, now) {
 			continue
 		}
-		if err := attestDay(dir, day, sign, verify); err != nil {
+		if err := signDay(dir, day, sign, verify); err != nil {
 			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, err))
 		}
 	}
@@ -77,7 +77,7 @@ func isStillWritten(day string, now time.Time) bool {
 	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
 }
 
-func attestDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
+func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 	signedDigests, err := readManifest(dir, day, verify)
 	if err != nil {
 		return err
@@ -133,12 +133,12 @@ type Damage struct {
 
 // Findings is the result of Verify for one storage.
 type Findings struct {
-	Days     int      `json:"days"`
-	Parts    int      `json:"parts"`    // parts that match their signed digest
-	Unsigned int      `json:"unsigned"` // parts not yet signed, or merged since; only their size is checked
-	Bytes    int64    `json:"bytes"`
-	Damaged  []Damage `json:"damaged,omitempty"`
-	Changed  []string `json:"changed,omitempty"` // days whose manifest fails the signature check
+	Days         int      `json:"days"`
+	Parts        int      `json:"parts"`    // parts that match their signed digest
+	Unsigned     int      `json:"unsigned"` // parts not yet signed, or merged since; only their size is checked
+	Bytes        int64    `json:"bytes"`
+	Damaged      []Damage `json:"damaged,omitempty"`
+	BadManifests []string `json:"changed,omitempty"` // days whose manifest fails the signature check
 }
 
 // Verify compares every part with the node's signed manifests. It changes nothing, and may run while the engine does.
@@ -151,7 +151,7 @@ func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, e
 		out.Days++
 		signedDigests, err := readManifest(dir, day, verify)
 		if errors.Is(err, errManifest) {
-			out.Changed = append(out.Changed, day)
+			out.BadManifests = append(out.BadManifests, day)
 			continue
 		}
 		if err != nil {
@@ -202,10 +202,10 @@ func (f *Findings) check(path, part, signedDigest string) error {
 
 func newDamage(day, part, path string, cause error) Damage {
 	d := Damage{Day: day, Part: part, Why: cause.Error()}
-	if a, err := readMetadata(path); err == nil && a.MinTimestamp > 0 {
-		d.Rows = a.RowsCount
-		d.From = time.Unix(0, a.MinTimestamp).UTC()
-		d.To = time.Unix(0, a.MaxTimestamp).UTC()
+	if meta, err := readMetadata(path); err == nil && meta.MinTimestamp > 0 {
+		d.Rows = meta.RowsCount
+		d.From = time.Unix(0, meta.MinTimestamp).UTC()
+		d.To = time.Unix(0, meta.MaxTimestamp).UTC()
 	}
 	return d
 }
