@@ -27,7 +27,8 @@ const (
 	dayIndexFile    = "day" + encryptedSuffix
 )
 
-// CopySummary summarizes a backup or a restore.
+// CopySummary summarizes a backup or a restore. The engine stores each day of events as a set of immutable directories,
+// called parts.
 type CopySummary struct {
 	Days           int   `json:"days"`
 	Parts          int   `json:"parts"` // parts copied by this run
@@ -35,14 +36,15 @@ type CopySummary struct {
 	Bytes          int64 `json:"bytes"` // size of the copied parts
 	// Skipped lists the days that were not fully restored, because the store may already have the events.
 	Skipped []string `json:"skipped,omitempty"`
-	// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer has.
+	// Archived lists earlier backups of days that were kept under another name, because they may hold events that the
+	// store no longer has.
 	Archived []string `json:"kept,omitempty"`
 	Damaged  []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
 // Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
-// engine, and engine is nil if that is not running. name identifies the storage; the files of one storage cannot be
-// decrypted as those of another.
+// engine, and engine is nil if that is not running. storageName identifies the storage; the files of one storage cannot
+// be decrypted as those of another.
 func Backup(ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault) (out CopySummary, err error) {
 	days, err := Days(dir)
 	for _, day := range days {

@@ -128,6 +128,7 @@ func (m *Move) moveDay(
 	return rows, m.saveCheckpoint(checkpoint, className, end)
 }
 
+// saveCheckpoint records that the class has been moved up to the time done.
 func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, className string, done time.Time) error {
 	checkpoint.Done[className] = done
 	text, err := json.Marshal(checkpoint)

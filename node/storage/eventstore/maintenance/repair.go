@@ -119,6 +119,7 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 			names = append(names, e.Name())
 		}
 	}
+	// The list is missing, but there are no parts to list.
 	if err != nil && len(names) == 0 {
 		return nil
 	}
@@ -188,6 +189,8 @@ func (r *repair) inspect(day, part string) error {
 		// Only the error is needed, so the counts in Findings are discarded.
 		return new(Findings).check(path, part, digests[part])
 	}
+	// A file counts as zeroed if it has 512 zero bytes in a row, or if it is shorter, has at least 8 bytes, and is all
+	// zeros.
 	for _, name := range modifiedLater {
 		if b, _ := os.ReadFile(filepath.Join(path,
 			name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {

@@ -53,6 +53,7 @@ func Restore(ctx context.Context, from, dir, storageName string, engine Engine, 
 			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, storageName, day, index, vault, &out)
 		}
 		if err == nil {
+			// A day's sources are the storages that its events came from. Days with disjoint sources share no event.
 			disjoint, err = addSources(dir, day, index.Sources)
 		}
 		if err == nil {
@@ -120,6 +121,7 @@ func overlaps(part, dayDir string, have []string) bool {
 	})
 }
 
+// unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in out.
 func unpackDay(from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary) error {
 	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
