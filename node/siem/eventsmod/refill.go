@@ -124,7 +124,7 @@ func (m *Module) openRefill(node string) (err error) {
 			defer cancel()
 			return m.Index.mirrors[copyIndex].Recheck(ctx)
 		},
-		Lost:   func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
+		OnLoss: func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
 		Logger: m.Log.With("part", "storage nodes"),
 	})
 	return err

@@ -215,7 +215,7 @@ func (r *round) commit(record counts.Record) error {
 		if len(r.sources) < len(r.all) {
 			return r.excluded
 		}
-		r.Lost(r.class, lost)
+		r.OnLoss(r.class, lost)
 	}
 	r.mu.Lock()
 	r.state.Record = record

@@ -23,10 +23,10 @@ const (
 	recountInterval = 24 * time.Hour // for all events
 	// minCountInterval limits how often events are counted when the journal turns over quickly.
 	minCountInterval = 10 * time.Second
-	// reportedInterval is how often the events of former nodes are compared while another node reports a copy as
+	// reportedRecountInterval is how often the events of former nodes are compared while another node reports a copy as
 	// incomplete.
-	reportedInterval = 5 * time.Minute
-	maxRetryDelay    = 5 * time.Minute
+	reportedRecountInterval = 5 * time.Minute
+	maxRetryDelay           = 5 * time.Minute
 )
 
 // Config holds the dependencies of a Service.
@@ -41,8 +41,8 @@ type Config struct {
 	Members func() []string
 	// RefillAlerts returns when a copy has all alerts of the ledger.
 	RefillAlerts func(ctx context.Context, copyIndex int) error
-	// Lost is called with the hours that lack more events than before. Each gap holds only that increase.
-	Lost   func(c event.Class, gaps []counts.Gap)
+	// OnLoss is called with the hours that lack more events than before. Each gap holds only that increase.
+	OnLoss func(c event.Class, gaps []counts.Gap)
 	Logger *slog.Logger
 }
 
@@ -191,7 +191,7 @@ func (c *checker) isRecountDue() bool {
 	if age >= recountInterval {
 		return true
 	}
-	if age < reportedInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
+	if age < reportedRecountInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
 		return false
 	}
 	router := c.Store.Router(c.class)
