@@ -226,6 +226,7 @@ type otherNodes struct {
 	seen time.Time
 }
 
+// findOtherNodes looks for other nodes only in a full round in which both replicas are reachable.
 func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	others := otherNodes{next: map[string]uint64{}}
 	if !r.full || len(r.sources) < 2 {
@@ -273,6 +274,7 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 		return err
 	}
 	for _, target := range r.targets {
+		// There are two replicas, and the source is the other one.
 		source := r.all[1-target.index]
 		for hour, n := range found[source] {
 			if target.suspicion == "" || found[target][hour] >= n || !r.isRetained(hour) {

@@ -16,7 +16,8 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// settleTimeout is how long a round waits for the pump to settle the events that a suspect copy has accepted.
+// settleTimeout is how long a round waits until the events that a suspect copy has accepted are settled, that is, on
+// its disks. A copy is one replica of the event store, and is suspect while it may lack events.
 const settleTimeout = 2 * time.Minute
 
 var (
@@ -30,7 +31,7 @@ type replica struct {
 	index     int
 	store     *victorialogs.Store
 	pool      *cluster.Pool
-	suspicion string // the pool's suspicion at the start of the round; "" if trusted
+	suspicion string // token for the pool's suspect state at the start of the round; "" if trusted
 }
 
 // round is one check of one class.
@@ -119,8 +120,9 @@ func (r *round) run(ctx context.Context) error {
 	return r.excluded
 }
 
-// awaitSettled returns a mark before which the pump sends nothing more to any target, because those events are settled
-// (on the target's disks). The mark covers all events that a suspect copy has accepted, and may have lost.
+// awaitSettled returns a mark, a position in the journal, before which the pump (which delivers the journal to the
+// store) sends nothing more to any target, because those events are settled (on the target's disks). The mark covers
+// all events that a suspect copy has accepted, and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var delivered uint64
 	for _, target := range r.targets {
@@ -139,6 +141,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 		if newJournal {
 			return counts.Mark{Next: at.Next, Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
+		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
 		if at.Before[r.class] >= delivered && at.Delivered >= last.Stored {
 			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
@@ -198,6 +201,7 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 // copy may have it.
 func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
+	// Despite their names, Days and Gap.Day refer to hours here.
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {
 		before := r.state.Record.Days[hour]
 		after := record.Days[hour]

@@ -46,7 +46,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Service checks and refills the copies of all classes.
+// Service checks the copies (replicas) of the event store for every class of events, and refills them with the events
+// that they have lost.
 type Service struct{ classes []*checker }
 
 // State is the result of the checks of one class.
@@ -186,6 +187,8 @@ func (c *checker) hasUncounted() bool {
 	return stored > c.state.Record.Mark.Stored
 }
 
+// isRecountDue reports whether all events should be counted again. That is due daily, and sooner on the node that
+// refills for former nodes while another node reports a copy as incomplete.
 func (c *checker) isRecountDue() bool {
 	age := c.Clock.Now().Sub(c.state.Record.Recounted).Abs()
 	if age >= recountInterval {
