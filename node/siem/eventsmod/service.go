@@ -125,10 +125,10 @@ func (m *Module) attestStore(ctx context.Context) error {
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
 	out := api.EventsStatus{
-		Taken:    j.Taken.Sum(),
+		Taken:    j.Accepted.Sum(),
 		Bytes:    j.PinnedBytes,
 		BytesMax: j.BytesMax,
-		Shed:     j.Shed,
+		Shed:     j.Dropped,
 		Classes:  []api.EventAccount{},
 	}
 	if j.Err != nil {
@@ -175,7 +175,7 @@ func (m *Module) registerEventMetrics() {
 		Kind:   telemetry.Counter,
 		Labels: []string{"kind"},
 		Read: func(emit func(float64, ...string)) {
-			for kind, count := range m.Journal.Stats().Shed {
+			for kind, count := range m.Journal.Stats().Dropped {
 				emit(float64(count), kind)
 			}
 		},

@@ -33,7 +33,7 @@ func (s *journalSource) Next(ctx context.Context, b *event.Batch) (err error) {
 }
 
 func (s *journalSource) Ack(delivered, refused uint64) error {
-	return s.from.Settle(s.at, delivered, refused)
+	return s.from.Acknowledge(s.at, delivered, refused)
 }
 
 func (s *journalSource) Missed() uint64 {

@@ -88,7 +88,7 @@ func TestBurst(t *testing.T) {
 	ratio := micros(0) / micros(1)
 	st, accounts := keep.Stats(), pump.Accounts()
 	t.Logf("%v: %d packets; %.2f µs a packet without, %.2f with its events stored: %.0f %% of the speed; %d events taken, %d in the store by now, %d shed",
-		length, packets[1], micros(0), micros(1), 100*ratio, st.Taken.Sum(), kept(), len(st.Shed))
+		length, packets[1], micros(0), micros(1), 100*ratio, st.Accepted.Sum(), kept(), len(st.Dropped))
 	if ratio < 0.85 {
 		t.Errorf("%.0f %% of the speed, want 85", 100*ratio)
 	}

@@ -19,8 +19,8 @@ const (
 type Events interface {
 	// Offer stores a batch, or counts its events as lost. It never blocks for lack of space.
 	Offer(b *event.Batch) bool
-	// Shed counts events that were lost before they could be offered.
-	Shed(kind string, n uint64)
+	// CountDropped counts events that were lost before they could be offered.
+	CountDropped(kind string, n uint64)
 }
 
 // Evaluator runs detection on events that have their sequence number. It is used by one goroutine.
@@ -152,7 +152,7 @@ func (o *observer) writePage(p *page) {
 	}
 	p.events.Reset()
 	for kind, n := range p.lost {
-		o.store.Shed(kind, n)
+		o.store.CountDropped(kind, n)
 	}
 	clear(p.lost)
 }

@@ -59,12 +59,12 @@ func TestEventsCost(t *testing.T) {
 		n, wallWithout, without := run(nil)
 		_, wallWith, with := run(keep)
 		after := keep.Stats()
-		taken = after.Taken.Sum() - before.Taken.Sum()
+		taken = after.Accepted.Sum() - before.Accepted.Sum()
 		ratios, walls = append(ratios, without.Seconds()/with.Seconds()),
 			append(walls, wallWithout.Seconds()/wallWith.Seconds())
 		t.Logf("%.2f µs a packet without, %.2f with its events kept: %.3f events a packet, %.2f µs an event, %d shed, %.0f bytes an event",
 			without.Seconds()*1e6/n, with.Seconds()*1e6/n, float64(taken)/n,
-			(with-without).Seconds()*1e6/float64(taken), len(after.Shed),
+			(with-without).Seconds()*1e6/float64(taken), len(after.Dropped),
 			float64(after.Bytes-before.Bytes)/float64(taken))
 	}
 	slices.Sort(ratios)

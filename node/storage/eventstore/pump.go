@@ -282,7 +282,7 @@ func (f *feeder) settle() error {
 	now := time.Now()
 	for len(f.unsettled) > 0 && now.Sub(f.unsettled[0].last) >= f.Hold && f.Engine.Generation(f.class) == f.generation {
 		group := f.unsettled[0]
-		if err := f.reader.Settle(group.end, group.stored, group.refused); err != nil {
+		if err := f.reader.Acknowledge(group.end, group.stored, group.refused); err != nil {
 			return err
 		}
 		f.unsettled = f.unsettled[1:]

@@ -213,7 +213,7 @@ func (s *Service) Commit(ctx context.Context) error {
 	return nil
 }
 
-func (s *Service) acceptedLogs() uint64 { return countLogs(s.cfg.Journal.Stats().Taken) }
+func (s *Service) acceptedLogs() uint64 { return countLogs(s.cfg.Journal.Stats().Accepted) }
 
 // countLogs returns the number of events in t that are copied. That includes alerts, because those in the journal are
 // lines sent by devices and are not in the ledger.

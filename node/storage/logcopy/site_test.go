@@ -148,7 +148,7 @@ func (n *node) on(change ...func(*Config)) *node {
 		Dial:            n.dial,
 		Store:           func(origin string) Store { return storeView{store, origin} },
 		IsRejected:      func(error) bool { return false },
-		Stored:          func() uint64 { return journal.Stats().Taken.Sum() },
+		Stored:          func() uint64 { return journal.Stats().Accepted.Sum() },
 		StoreFlushDelay: 15 * time.Second,
 		Retention:       keep,
 		CopyTimeout:     5 * time.Second,

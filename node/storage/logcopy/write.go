@@ -109,7 +109,7 @@ func (w *writer) settle() error {
 	at := w.at
 	w.at = wal.Position{}
 	w.settledAt = time.Now()
-	return w.source.Settle(at, 0, 0)
+	return w.source.Acknowledge(at, 0, 0)
 }
 
 // writeRecord waits for logs and writes one record.

@@ -28,8 +28,8 @@ const (
 	restartSequenceGap = 1 << 24
 	// flushInterval bounds how long uncommitted events can be lost to a power cut. It is also the interval at which a
 	// full disk is checked again.
-	flushInterval = time.Second
-	shedKindsMax  = 256 // kinds with their own shed counter; the rest are counted as "other"
+	flushInterval   = time.Second
+	droppedKindsMax = 256 // kinds with their own shed counter; the rest are counted as "other"
 )
 
 // Errors returned when the journal does not accept events.
@@ -62,7 +62,7 @@ type Journal struct {
 	bytes    int64      // allocated on disk
 	readers  map[*Reader]bool
 	changed  chan struct{} // closed and replaced when there is new data or free space
-	shed     map[string]uint64
+	dropped  map[string]uint64
 	fullErr  error // why the last batch was rejected; nil if it was accepted
 	flushErr error // set by a failed flush; no more events are accepted
 	closed   bool
@@ -89,7 +89,7 @@ func Open(cfg Config) (*Journal, error) {
 		return nil, fmt.Errorf("open event journal: %d bytes are too few: at least %d", cfg.BytesMax,
 			4*cfg.SegmentBytes)
 	}
-	j := &Journal{cfg: cfg, readers: map[*Reader]bool{}, changed: make(chan struct{}), shed: map[string]uint64{}}
+	j := &Journal{cfg: cfg, readers: map[*Reader]bool{}, changed: make(chan struct{}), dropped: map[string]uint64{}}
 	j.codecs.New = func() any { return &batchCodec{sealer: cfg.Sealer} }
 	if err := durable.EnsureDir(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
@@ -131,23 +131,23 @@ func (j *Journal) Offer(b *event.Batch) bool {
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
-		j.shedLocked(e.Kind, 1)
+		j.countDroppedLocked(e.Kind, 1)
 	}
 	return false
 }
 
-// Shed counts events that were dropped before they reached the journal.
-func (j *Journal) Shed(kind string, n uint64) {
+// CountDropped counts events that were dropped before they reached the journal.
+func (j *Journal) CountDropped(kind string, n uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.shedLocked(kind, n)
+	j.countDroppedLocked(kind, n)
 }
 
-func (j *Journal) shedLocked(kind string, n uint64) {
-	if _, known := j.shed[kind]; !known && len(j.shed) >= shedKindsMax {
+func (j *Journal) countDroppedLocked(kind string, n uint64) {
+	if _, known := j.dropped[kind]; !known && len(j.dropped) >= droppedKindsMax {
 		kind = "other"
 	}
-	j.shed[kind] += n
+	j.dropped[kind] += n
 }
 
 // put encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
@@ -267,13 +267,13 @@ func (j *Journal) Close() error {
 
 // Stats describes the state of the journal.
 type Stats struct {
-	Taken       Totals            // events accepted since the journal was created
+	Accepted    Totals            // events accepted since the journal was created
 	Next        uint64            // sequence number of the next event
 	Bytes       int64             // on disk
 	PinnedBytes int64             // size of the segments that the store still needs
 	BytesMax    int64             //
 	Segments    int               //
-	Shed        map[string]uint64 // events dropped since Open, by kind
+	Dropped     map[string]uint64 // events dropped since Open, by kind
 	Err         error             // why the journal currently rejects events; nil if it accepts them
 }
 
@@ -282,12 +282,12 @@ func (j *Journal) Stats() Stats {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	st := Stats{
-		Taken:    j.total,
+		Accepted: j.total,
 		Next:     j.next,
 		Bytes:    j.bytes,
 		BytesMax: j.cfg.BytesMax,
 		Segments: len(j.segments),
-		Shed:     maps.Clone(j.shed),
+		Dropped:  maps.Clone(j.dropped),
 		Err:      j.flushErr,
 	}
 	if st.Err == nil {

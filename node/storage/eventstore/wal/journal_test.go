@@ -117,7 +117,7 @@ func TestReadersGetWhatWasAppended(t *testing.T) {
 	if again, _ := rest(t, r); again != got {
 		t.Errorf("after going back: %q", again)
 	}
-	if err := errors.Join(r.Settle(at, 5, 1), r.Close(), l.Close()); err != nil {
+	if err := errors.Join(r.Acknowledge(at, 5, 1), r.Close(), l.Close()); err != nil {
 		t.Fatal(err)
 	}
 	add(t, j, "e")
@@ -230,7 +230,7 @@ func TestDamageCostsWhatItHits(t *testing.T) {
 			}
 			r := reader(t, j, ReaderConfig{})
 			got, end := rest(t, r)
-			if err := r.Settle(end, 6, 0); err != nil {
+			if err := r.Acknowledge(end, 6, 0); err != nil {
 				t.Fatal(err)
 			}
 			if got != c.want || books(r) != (Reconciliation{Delivered: 6, Missed: c.missed}) {
@@ -254,7 +254,7 @@ func TestAFullJournal(t *testing.T) {
 		for ; j.Offer(batch("flow", "dns")); taken += 2 {
 			<-time.After(flushInterval)
 		}
-		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Shed["flow"] != 1 || st.Shed["dns"] != 1 ||
+		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Dropped["flow"] != 1 || st.Dropped["dns"] != 1 ||
 			!errors.Is(st.Err, ErrFull) || st.Bytes > 4000 {
 			t.Fatalf("%d taken, %+v", taken, st)
 		}
@@ -272,7 +272,7 @@ func TestAFullJournal(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := pump.Settle(at, 2, 0); err != nil {
+			if err := pump.Acknowledge(at, 2, 0); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -76,7 +76,7 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 	if found {
 		return r, nil
 	}
-	return r, r.save(r.settled) // otherwise a restart before the first Settle would start later
+	return r, r.save(r.settled) // otherwise a restart before the first Acknowledge would start later
 }
 
 // register adds the reader to the journal. If no saved position was found, it sets the initial one.
@@ -289,9 +289,9 @@ func (r *Reader) close() {
 	}
 }
 
-// Settle acknowledges all events before a position: delivered of them were accepted by the destination, and refused
-// were rejected. The position is on disk when Settle returns.
-func (r *Reader) Settle(at Position, delivered, refused uint64) error {
+// Acknowledge acknowledges all events before a position: delivered of them were accepted by the destination, and refused
+// were rejected. The position is on disk when Acknowledge returns.
+func (r *Reader) Acknowledge(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
 	at.Delivered = r.settled.Delivered + delivered
 	at.Refused = r.settled.Refused + refused
@@ -354,16 +354,16 @@ type Reconciliation struct {
 
 // Reconcile returns the number of events in the reader's classes since the journal was created, and their outcomes. It
 // is safe to call from any goroutine.
-func (r *Reader) Reconcile() (taken uint64, outcomes Reconciliation) {
+func (r *Reader) Reconcile() (accepted uint64, outcomes Reconciliation) {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
 	s := r.settled
-	taken = r.countSelected(r.j.total)
-	return taken, Reconciliation{
+	accepted = r.countSelected(r.j.total)
+	return accepted, Reconciliation{
 		Delivered: s.Delivered,
 		Refused:   s.Refused,
 		Missed:    s.Missed,
-		Waiting:   taken - r.countSelected(s.Before),
+		Waiting:   accepted - r.countSelected(s.Before),
 	}
 }
 

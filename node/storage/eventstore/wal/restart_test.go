@@ -41,7 +41,7 @@ func TestCountsSurviveAFileWithoutEvents(t *testing.T) {
 				t.Errorf("%d taken, %+v", taken, account)
 			}
 			got, at := rest(t, r)
-			if err := r.Settle(at, 4, 0); err != nil {
+			if err := r.Acknowledge(at, 4, 0); err != nil {
 				t.Fatal(err)
 			}
 			if taken, account := r.Reconcile(); got != "abc d" || taken != 4 ||
