@@ -29,7 +29,7 @@ const (
 	// flushInterval bounds how long uncommitted events can be lost to a power cut. It is also the interval at which a
 	// full disk is checked again.
 	flushInterval   = time.Second
-	droppedKindsMax = 256 // kinds with their own shed counter; the rest are counted as "other"
+	droppedKindsMax = 256 // kinds with their own counter of dropped events; the rest are counted as "other"
 )
 
 // Errors returned when the journal does not accept events.

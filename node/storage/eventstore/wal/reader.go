@@ -23,7 +23,8 @@ type Position struct {
 	Delivered uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
 	Refused   uint64 `json:"refused,omitempty"` // selected events that the destination rejected
 	Missed    uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
-	// unsettled events below this number may have been delivered; check before resending
+	// InFlightLimit is the sequence number below which unsettled (unacknowledged) events may have been delivered. Check
+	// for them before resending.
 	InFlightLimit uint64 `json:"reached,omitempty"`
 }
 

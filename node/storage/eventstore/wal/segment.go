@@ -155,6 +155,7 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	if len(j.segments) > 0 {
 		s = j.segments[len(j.segments)-1]
 	}
+	// Start a new segment if none is open for writing, or if the record does not fit into one that already has records.
 	if s == nil || s.file == nil || s.size > 0 && s.size+n > j.cfg.SegmentBytes {
 		if err := j.freeSpace(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
 			return nil, err
@@ -189,6 +190,8 @@ func (j *Journal) freeSpace(n int64) error {
 		if j.bytes+n <= j.cfg.BytesMax && !diskLow {
 			return nil
 		}
+		// The oldest segment must stay if it is the only one, is still open for writing, or is pinned by a reader that
+		// needs its events.
 		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].start) {
 			if diskLow {
 				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are reserved: free up space, nothing accepted is lost",
