@@ -35,7 +35,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	case key == "": // the caller will not retry, but the leader may still change during this call
-		next(huma.WithContext(ctx, idempotency.Call(ctx.Context(), rand.Text())))
+		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
 	case len(key) > keyBytesMax:
 		Refuse(w, Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
@@ -93,7 +93,7 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 		}
 	})
 	defer stop()
-	response = record(idempotency.Call(detached, a.key+string(a.requestHash[:])), ctx, next)
+	response = record(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
 // attempts holds the writes of the last few minutes, by idempotency key.

@@ -48,7 +48,7 @@ func (m *Mesh) connect() error {
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
-		next:  idempotency.Proposer{Site: m.Cluster, Preparing: preparatoryKinds()},
+		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
 		clock: m.Clock,
 	})
 	m.backlog = backlog.NewLimiter(m.Ledger.Table(schema.TableJournal))

@@ -71,7 +71,7 @@ func (s *shaky) Propose(_ context.Context, cmds ...ledger.Command) ([]ledger.Res
 }
 
 func (s *shaky) ask(ctx context.Context, kind uint16, body string) (string, error) {
-	v, err := ledger.New(s.state, Proposer{Site: s, Preparing: []uint16{kindLine}}).Table("count").Propose(ctx,
+	v, err := ledger.New(s.state, Proposer{Next: s, PreparatoryKinds: []uint16{kindLine}}).Table("count").Propose(ctx,
 		ledger.Command{Kind: kind, Body: []byte(body)})
 	return string(v), err
 }
@@ -80,7 +80,7 @@ func TestOneEffectWheneverTheLeaderFalls(t *testing.T) {
 	for _, fates := range []string{"", "b", "a", "ann", "bna", "aaa", "a.b", "a.an"} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &shaky{t, fsmtest.Open(t, specs()...), fates}
-			ctx := Call(t.Context(), "click")
+			ctx := WithRequestKey(t.Context(), "click")
 			for _, want := range []string{"1", "2"} { // a call may have several commands
 				if got, err := s.ask(ctx, kindCount, ""); got != want || err != nil {
 					t.Errorf("%q: answer %q, %v, want %s", fates, got, err, want)
@@ -101,7 +101,7 @@ func TestAnotherAttemptAtTheSameCall(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &shaky{t, fsmtest.Open(t, specs()...), "." + c.first}
 			attempt := func(password string) error {
-				ctx := Call(t.Context(), "click")
+				ctx := WithRequestKey(t.Context(), "click")
 				if _, err := s.ask(ctx, kindLine, ""); err != nil {
 					t.Errorf("%+v: preparing: %v", c, err)
 				}
@@ -115,7 +115,7 @@ func TestAnotherAttemptAtTheSameCall(t *testing.T) {
 			if err := attempt("drawn later"); !errors.Is(err, c.want) {
 				t.Errorf("%+v: again: %v", c, err)
 			}
-			if next, _ := s.ask(Call(t.Context(), "another click"), kindCount, ""); next != "2" {
+			if next, _ := s.ask(WithRequestKey(t.Context(), "another click"), kindCount, ""); next != "2" {
 				t.Errorf("%+v: the next call is number %s", c, next)
 			}
 		})
@@ -123,10 +123,10 @@ func TestAnotherAttemptAtTheSameCall(t *testing.T) {
 }
 
 func TestARefusalOnTheWayDoesNotCount(t *testing.T) {
-	s, ctx := &shaky{t, fsmtest.Open(t, specs()...), ""}, Call(t.Context(), "click")
+	s, ctx := &shaky{t, fsmtest.Open(t, specs()...), ""}, WithRequestKey(t.Context(), "click")
 	_, refused := s.ask(ctx, kindCount, "stale")
 	_, taken := s.ask(ctx, kindCount, "")
-	if _, again := s.ask(Call(t.Context(), "click"), kindCount,
+	if _, again := s.ask(WithRequestKey(t.Context(), "click"), kindCount,
 		""); refused == nil || taken != nil || !errors.Is(again, ErrDone) {
 		t.Errorf("%v, then %v; at another attempt %v", refused, taken, again)
 	}

@@ -39,9 +39,9 @@ type call struct {
 
 type callKey struct{}
 
-// Call returns a context whose proposals take effect once. key must be unique to the request and the same for every
+// WithRequestKey returns a context whose proposals take effect once. key must be unique to the request and the same for every
 // attempt at it.
-func Call(ctx context.Context, key string) context.Context {
+func WithRequestKey(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
 }
 
@@ -64,28 +64,28 @@ func (c *call) releaseNumber(kind uint16, number int) {
 	}
 }
 
-// Proposer retries the commands of a Call across a change of leader, and passes all other commands through unchanged.
+// Proposer retries the commands of a WithRequestKey across a change of leader, and passes all other commands through unchanged.
 type Proposer struct {
-	Site ledger.Proposer
-	// Preparing lists the kinds that only prepare for a call's main command. They get random IDs, so that every attempt
+	Next ledger.Proposer
+	// PreparatoryKinds lists the kinds that only prepare for a call's main command. They get random IDs, so that every attempt
 	// at the call runs its own.
-	Preparing []uint16
+	PreparatoryKinds []uint16
 }
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
 	state, ok := ctx.Value(callKey{}).(*call)
 	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // a caller that sets an ID does its own retries
-		return p.Site.Propose(ctx, cmds...)
+		return p.Next.Propose(ctx, cmds...)
 	}
 	c := cmds[0]
 	id, number := state.next(c.Kind)
 	c.ID = id
 	c.Flags = c.Flags | flagOnce
-	if slices.Contains(p.Preparing, c.Kind) {
+	if slices.Contains(p.PreparatoryKinds, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
 	}
-	results, err := p.Site.Propose(ctx, c)
+	results, err := p.Next.Propose(ctx, c)
 	if errors.Is(err, cluster.ErrUnknownOutcome) {
 		results, err = p.resolveOutcome(ctx, c)
 	}
@@ -126,7 +126,7 @@ func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledge
 // holds only for the last attempt.
 func (p Proposer) proposeWithRetry(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	for ctx.Err() == nil {
-		results, err := p.Site.Propose(ctx, c)
+		results, err := p.Next.Propose(ctx, c)
 		if err == nil {
 			return results, nil
 		}

@@ -40,7 +40,7 @@ const (
 	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
 )
 
-// Guard wraps the tables so that they refuse a command of a Call that they have already executed. It appends the table
+// Guard wraps the tables so that they refuse a command of a WithRequestKey that they have already executed. It appends the table
 // that records those commands.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
