@@ -39,8 +39,8 @@ type call struct {
 
 type callKey struct{}
 
-// WithRequestKey returns a context whose proposals take effect once. key must be unique to the request and the same for every
-// attempt at it.
+// WithRequestKey returns a context whose proposals take effect once. The request that uses it is a call. key must be
+// unique to the request and the same for every attempt at it.
 func WithRequestKey(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
 }
@@ -64,11 +64,12 @@ func (c *call) releaseNumber(kind uint16, number int) {
 	}
 }
 
-// Proposer retries the commands of a WithRequestKey across a change of leader, and passes all other commands through unchanged.
+// Proposer retries the commands of a call (see WithRequestKey) across a change of leader, and passes all other commands
+// to Next unchanged.
 type Proposer struct {
 	Next ledger.Proposer
-	// PreparatoryKinds lists the kinds that only prepare for a call's main command. They get random IDs, so that every attempt
-	// at the call runs its own.
+	// PreparatoryKinds lists the kinds that only prepare for a call's main command. They get random IDs, so that every
+	// attempt at the call runs its own.
 	PreparatoryKinds []uint16
 }
 

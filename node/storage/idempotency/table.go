@@ -40,8 +40,8 @@ const (
 	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
 )
 
-// Guard wraps the tables so that they refuse a command of a WithRequestKey that they have already executed. It appends the table
-// that records those commands.
+// Guard wraps the tables so that they refuse a command that was proposed under WithRequestKey and that they have
+// already executed. It appends the table that records those commands.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
@@ -87,6 +87,7 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if len(value) <= answerBytesMax {
 		answer = append(bodyFingerprint(c), value...)
 	}
+	// Then queues a follow-up command, which records the result in this package's table.
 	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], answer)})
 	return value, nil
 }
