@@ -107,7 +107,7 @@ func startWith(
 		t.Fatal(err)
 	}
 	b.in, err = ingest.New(ingest.Config{
-		Site: "440106", Codec: codec, Sealer: plain{}, Queue: 4, Permanent: func(error) bool { return false },
+		Site: "440106", Codec: codec, Sealer: plain{}, Queue: 4, IsPermanent: func(error) bool { return false },
 		Append: func(_ context.Context, batches [][]byte) (answers []journal.Answer, err error) {
 			b.mu.Lock()
 			defer b.mu.Unlock()

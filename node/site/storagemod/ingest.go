@@ -27,14 +27,14 @@ func (m *Module) openIntake() (err error) {
 	m.Lifecycle.OnClose(m.spool.Close)
 	m.spool.Remove = m.Inventory.Remove
 	m.Intake, err = ingest.New(ingest.Config{
-		Site:      m.Site,
-		Codec:     m.Codec,
-		Sealer:    m.Cred.Sealer,
-		Append:    m.mesh.AppendOwn,
-		Permanent: isPermanent,
-		Queue:     m.Config.Limits.AlertQueue,
-		Spool:     m.spool,
-		Logger:    log,
+		Site:        m.Site,
+		Codec:       m.Codec,
+		Sealer:      m.Cred.Sealer,
+		Append:      m.mesh.AppendOwn,
+		IsPermanent: isPermanent,
+		Queue:       m.Config.Limits.AlertQueue,
+		Spool:       m.spool,
+		Logger:      log,
 	})
 	return err
 }

@@ -42,13 +42,13 @@ type Config struct {
 	Codec  *journal.Codec
 	Sealer journal.Sealer // encrypts batches with the site's data key
 	// Append proposes batches of one class, in order, and returns the ledger's answer to each (the value of
-	// journal.KindAppend). It may be called again with the same batches after any error. An error for which Permanent
+	// journal.KindAppend). It may be called again with the same batches after any error. An error for which IsPermanent
 	// is true means that the first batch will never be accepted.
-	Append    func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
-	Permanent func(error) bool
-	Queue     int    // records in memory; 0 = QueueDefault
-	Spool     *Spool // nil = no spool; records that do not fit in memory are shed
-	Logger    *slog.Logger
+	Append      func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
+	IsPermanent func(error) bool
+	Queue       int    // records in memory; 0 = QueueDefault
+	Spool       *Spool // nil = no spool; records that do not fit in memory are shed
+	Logger      *slog.Logger
 }
 
 // Stats holds the current queue sizes and the counters since New.
@@ -92,14 +92,14 @@ type Intake struct {
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
 	unspooled                atomic.Uint64
-	waiting                  atomic.Bool
+	stalled                  atomic.Bool
 	stall                    atomic.Pointer[Stall]
 	all                      Job // tracks all records in memory
 }
 
 // New returns an Intake. Nothing is committed before Run.
 func New(cfg Config) (*Intake, error) {
-	if cfg.Site == "" || cfg.Codec == nil || cfg.Sealer == nil || cfg.Append == nil || cfg.Permanent == nil {
+	if cfg.Site == "" || cfg.Codec == nil || cfg.Sealer == nil || cfg.Append == nil || cfg.IsPermanent == nil {
 		return nil, errors.New("intake: site, codec, sealer, append and permanent are required")
 	}
 	if cfg.Queue == 0 {
@@ -198,7 +198,7 @@ func (in *Intake) wakeRun() {
 // Drain waits until all records queued so far are in the ledger or on disk, or ctx ends. Without a quorum it returns
 // immediately, and Run spools the rest when its context ends.
 func (in *Intake) Drain(ctx context.Context) error {
-	if in.waiting.Load() {
+	if in.stalled.Load() {
 		return nil
 	}
 	return in.all.Wait(ctx)
@@ -211,7 +211,7 @@ func (in *Intake) Stats() Stats {
 		Committed: in.committed.Load(),
 		Shed:      in.shed.Load(),
 		Refused:   in.refused.Load(),
-		Waiting:   in.waiting.Load(),
+		Waiting:   in.stalled.Load(),
 		Unspooled: in.unspooled.Load(),
 		Stall:     in.stall.Load(),
 	}

@@ -127,12 +127,12 @@ func spool(t testing.TB, dir string, most int64) *Spool {
 func (s *site) start(sp *Spool, before ...func(*Intake)) (*Intake, func()) {
 	s.t.Helper()
 	in, err := New(Config{
-		Site:      "440106",
-		Codec:     s.codec,
-		Sealer:    plain{},
-		Append:    s.append,
-		Permanent: func(err error) bool { return errors.Is(err, errPermanent) },
-		Spool:     sp,
+		Site:        "440106",
+		Codec:       s.codec,
+		Sealer:      plain{},
+		Append:      s.append,
+		IsPermanent: func(err error) bool { return errors.Is(err, errPermanent) },
+		Spool:       sp,
 	})
 	if err != nil {
 		s.t.Fatal(err)

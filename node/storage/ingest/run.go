@@ -102,7 +102,7 @@ func (in *Intake) Run(ctx context.Context) error {
 		r.handleResult(<-r.results)
 	}
 	r.collect()
-	r.spill()
+	r.spoolAll()
 	r.shedRemaining()
 	return nil
 }
@@ -294,7 +294,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 		retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 		for {
 			result.answers, result.err = r.cfg.Append(ctx, bodies)
-			if result.err == nil || ctx.Err() != nil || r.cfg.Permanent(result.err) {
+			if result.err == nil || ctx.Err() != nil || r.cfg.IsPermanent(result.err) {
 				break
 			}
 			r.recordStall(result.err)
@@ -321,14 +321,14 @@ func (r *runner) handleResult(result proposalResult) {
 	s.inFlight = 0
 	s.since = time.Time{}
 	if result.err != nil {
-		if r.cfg.Permanent(result.err) {
+		if r.cfg.IsPermanent(result.err) {
 			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
 				"records", s.batches[0].records, "error", result.err)
 			r.replaceWithPlaceholder(s, s.batches[0])
 		}
 		return // otherwise the node is stopping
 	}
-	r.waiting.Store(false)
+	r.stalled.Store(false)
 	r.stall.Store(nil)
 	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
 	done := 0
@@ -439,7 +439,7 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 		if at.Before(r.spoolFailedAt.Add(time.Second)) {
 			at = r.spoolFailedAt.Add(time.Second)
 		}
-	case !r.waiting.Load():
+	case !r.stalled.Load():
 		at = at.Add(stalledAfter)
 	default:
 		return at, false
@@ -449,17 +449,17 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 
 // handleOverdue spools the records in memory. After stalledAfter it also reports that the ledger is not answering.
 func (r *runner) handleOverdue(now time.Time) {
-	r.spill()
+	r.spoolAll()
 	for _, s := range r.streams {
-		if s.inFlight > 0 && now.Sub(s.since) >= stalledAfter && !r.waiting.Swap(true) {
+		if s.inFlight > 0 && now.Sub(s.since) >= stalledAfter && !r.stalled.Swap(true) {
 			r.cfg.Logger.Warn("the ledger is not accepting records: they are kept on disk",
 				"in memory", r.queued.Load())
 		}
 	}
 }
 
-// spill writes everything in memory to the spool, the most urgent class first.
-func (r *runner) spill() {
+// spoolAll writes everything in memory to the spool, the most urgent class first.
+func (r *runner) spoolAll() {
 	if r.cfg.Spool == nil {
 		return
 	}

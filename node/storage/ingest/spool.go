@@ -230,7 +230,7 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	if free, err := durable.FreeSpace(s.dir); err == nil && free < freeBytesMin {
 		return nil, fmt.Errorf("%w: %d MiB are free on the disk of %s", ErrSpoolFull, free>>20, s.dir)
 	}
-	if err := s.startLocked(); err != nil {
+	if err := s.openSegmentLocked(); err != nil {
 		return nil, err
 	}
 	var buf []byte
@@ -263,7 +263,7 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	}
 	if err != nil {
 		// Later writes go to a new segment, so that a partial frame is always the last in its file.
-		return nil, errors.Join(fmt.Errorf("write spool: %w", err), s.finishLocked())
+		return nil, errors.Join(fmt.Errorf("write spool: %w", err), s.closeSegmentLocked())
 	}
 	seg.size += int64(len(buf))
 	s.bytes += int64(len(buf))
@@ -273,7 +273,7 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 		s.records += uint64(r.records)
 	}
 	if seg.size >= segmentBytesMax {
-		err = s.finishLocked()
+		err = s.closeSegmentLocked()
 	}
 	if err == nil && len(refs) < len(list) {
 		err = ErrSpoolFull
@@ -281,7 +281,7 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	return refs, err
 }
 
-func (s *Spool) startLocked() error {
+func (s *Spool) openSegmentLocked() error {
 	if s.file != nil {
 		return nil
 	}
@@ -329,7 +329,7 @@ func (s *Spool) done(r spoolRef) error {
 		return nil
 	}
 	if s.file != nil && r.segment == s.number {
-		if err := s.finishLocked(); err != nil {
+		if err := s.closeSegmentLocked(); err != nil {
 			return err
 		}
 	}
@@ -345,7 +345,7 @@ func (s *Spool) removeLocked(n uint64) error {
 	return nil
 }
 
-func (s *Spool) finishLocked() error {
+func (s *Spool) closeSegmentLocked() error {
 	if s.file == nil {
 		return nil
 	}
@@ -361,5 +361,5 @@ func (s *Spool) finishLocked() error {
 func (s *Spool) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return errors.Join(s.finishLocked(), s.unspooled.close())
+	return errors.Join(s.closeSegmentLocked(), s.unspooled.close())
 }
