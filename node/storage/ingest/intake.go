@@ -77,7 +77,8 @@ type item struct {
 
 // Intake batches records and commits them to the ledger.
 type Intake struct {
-	cfg     Config
+	cfg Config
+	// process identifies this execution of the program. Batches are numbered per process and class.
 	process journal.Process
 	ids     *journal.IDs
 	slots   chan struct{} // semaphore; each record in memory holds one slot
@@ -155,6 +156,7 @@ func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
 	}
 	j.add()
 	if !in.add(item{r, j}) {
+		// Tell the job that this record was not committed.
 		j.settle(1, false)
 		return ErrStopped
 	}

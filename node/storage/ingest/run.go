@@ -11,13 +11,14 @@ import (
 
 // batch is an encoded batch that the ledger has not answered yet.
 type batch struct {
-	body        []byte    // nil while it is only on disk
-	ref         *spoolRef // nil while it is only in memory
-	class       wire.Class
-	process     journal.Process
-	number      uint64
-	records     int
-	lost        uint32 // number of lost records that it replaces; reconciliation counts them once it is committed
+	body    []byte    // nil while it is only on disk
+	ref     *spoolRef // nil while it is only in memory
+	class   wire.Class
+	process journal.Process
+	number  uint64
+	records int
+	lost    uint32 // number of lost records that it replaces; reconciliation counts them once it is committed
+	// jobs counts the batch's records by the job that waits for them.
 	jobs        map[*Job]uint64
 	jobsSettled bool // its jobs no longer wait for it
 }
@@ -115,6 +116,7 @@ func (r *runner) resume() {
 	}
 	for _, ref := range r.cfg.Spool.takeRecovered() {
 		body, err := r.cfg.Spool.read(ref)
+		// A Formed is an encrypted batch with its number and the ID of the process that created it.
 		var f *journal.Formed
 		if err == nil {
 			f, err = journal.DecodeFormed(body)
@@ -340,6 +342,7 @@ func (r *runner) handleResult(result proposalResult) {
 		r.completeBatch(s.batches[done], true)
 	}
 	s.batches = s.batches[done:]
+	// Even the first batch came too early. First is the number that the ledger expects.
 	if done == 0 {
 		r.fillMissingNumbers(s, result.answers[0].First)
 	}
@@ -407,6 +410,7 @@ func (r *runner) release(b *batch) {
 	for range b.records {
 		<-r.slots
 	}
+	// Drain no longer has to wait for these records.
 	r.all.settle(uint64(b.records), true)
 }
 

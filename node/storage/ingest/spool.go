@@ -168,7 +168,8 @@ func (s *Spool) linkToQuarantine(n uint64) error {
 	return durable.SyncDir(to)
 }
 
-// forEachFrame calls f for every frame of a segment.
+// forEachFrame calls f for every frame of a segment. A frame is the size of its body (4 bytes), the body's checksum (4
+// bytes) and the body, which is a record count (4 bytes) followed by the batch.
 func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
 	file, err := os.Open(s.path(n))
 	if err != nil {

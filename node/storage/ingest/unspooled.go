@@ -36,7 +36,8 @@ type unspooledBatch struct {
 type unspooledFile struct {
 	file   *os.File
 	writes uint64
-	found  []unspooledBatch
+	// found is the list that the file held when it was opened.
+	found []unspooledBatch
 }
 
 func openUnspooledFile(path string) (*unspooledFile, error) {
