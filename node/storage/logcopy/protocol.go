@@ -20,7 +20,7 @@ const (
 	opRemove = "remove"
 
 	headerBytesMax = 4 << 10
-	pieceBytes     = 512 << 10
+	chunkBytes     = 512 << 10
 	listBytesMax   = 64 << 20
 	callTimeout    = 3 * time.Second
 	listTimeout    = 30 * time.Second
@@ -71,7 +71,7 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	for conn.SetDeadline(time.Now().Add(idleTimeout)) == nil {
-		request, body, err := readFrame(conn, pieceBytes)
+		request, body, err := readFrame(conn, chunkBytes)
 		if err != nil {
 			return
 		}
@@ -112,7 +112,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 		size, err = f.append(h.Name, h.Offset, data)
 		s.addOwner(h.Owner)
 	case opRead:
-		body, err = f.read(h.Name, h.Offset, pieceBytes)
+		body, err = f.read(h.Name, h.Offset, chunkBytes)
 	case opRemove:
 		err = f.remove(h.Name)
 		notify(s.wakeRepair)

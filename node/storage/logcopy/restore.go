@@ -222,7 +222,7 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	for taken := s.acceptedLogs(); s.cfg.Stored() < taken; {
+	for accepted := s.acceptedLogs(); s.cfg.Stored() < accepted; {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}

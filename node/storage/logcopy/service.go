@@ -63,10 +63,10 @@ type Config struct {
 
 // Service copies this node's logs, holds copies for other nodes, and restores lost logs.
 type Service struct {
-	cfg   Config
-	codec codec
-	own   *folder
-	fresh bool // it started without files, so its disk may be new
+	cfg          Config
+	codec        codec
+	own          *folder
+	startedEmpty bool // it started without files, so its disk may be new
 
 	wakeShip, wakeRepair, wakeRestore chan struct{}
 
@@ -126,7 +126,7 @@ func Open(cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the copies of logs: %w", err)
 	}
-	s.fresh = len(files) == 0
+	s.startedEmpty = len(files) == 0
 	for _, name := range marked {
 		s.restoring[name] = true
 	}

@@ -96,7 +96,7 @@ func (s *Service) Missing() string {
 			strings.Join(orphans, ", "))
 	}
 	for _, name := range peers {
-		if s.fresh && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.name == name && p.tried }) {
+		if s.startedEmpty && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.name == name && p.tried }) {
 			return "the other nodes have not yet been asked for copies of this node's logs"
 		}
 	}

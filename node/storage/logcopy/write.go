@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	recordBytes    = 1 << 20 // waiting batches are merged up to this size, which compresses better
-	settleInterval = 5 * time.Second
+	recordBytes = 1 << 20 // waiting batches are merged up to this size, which compresses better
+	ackInterval = 5 * time.Second
 )
 
 var errNoPeer = errors.New("no other node can be reached")
@@ -23,11 +23,11 @@ var errNoPeer = errors.New("no other node can be reached")
 // writer appends the journal's logs to this node's own files.
 type writer struct {
 	*Service
-	source    *wal.Reader
-	file      *pendingFile
-	begun     time.Time
-	at        wal.Position // journal position after the last record written
-	settledAt time.Time
+	source  *wal.Reader
+	file    *pendingFile
+	begun   time.Time
+	at      wal.Position // journal position after the last record written
+	ackedAt time.Time
 }
 
 func (s *Service) write(ctx context.Context) {
@@ -81,11 +81,11 @@ func (w *writer) open() (err error) {
 	if err != nil {
 		return err
 	}
-	taken, counts := w.source.Reconcile()
+	accepted, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.reader == nil { // repair handles the files of an earlier run
-		w.setCopiedLocked(taken - counts.Waiting)
+		w.setCopiedLocked(accepted - counts.Waiting)
 	}
 	w.reader = w.source
 	return nil
@@ -95,20 +95,20 @@ func (w *writer) close() {
 	if w.source == nil {
 		return
 	}
-	if err := errors.Join(w.settle(), w.source.Close()); err != nil {
+	if err := errors.Join(w.acknowledge(), w.source.Close()); err != nil {
 		w.cfg.Logger.Warn("some logs will be copied twice, and restored once", "error", err)
 	}
 	w.source = nil
 }
 
-// settle acknowledges to the journal everything that has been written to files.
-func (w *writer) settle() error {
+// acknowledge acknowledges to the journal everything that has been written to files.
+func (w *writer) acknowledge() error {
 	if w.at.Next == 0 {
 		return nil
 	}
 	at := w.at
 	w.at = wal.Position{}
-	w.settledAt = time.Now()
+	w.ackedAt = time.Now()
 	return w.source.Acknowledge(at, 0, 0)
 }
 
@@ -154,10 +154,10 @@ func (w *writer) writeRecord(ctx context.Context) error {
 		return err
 	}
 	w.at = at
-	if time.Since(w.settledAt) < settleInterval {
+	if time.Since(w.ackedAt) < ackInterval {
 		return nil
 	}
-	return w.settle()
+	return w.acknowledge()
 }
 
 // append adds a record to the current file, or to a new one if that is too large or too old. logs is the number of logs
@@ -237,7 +237,7 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		if peerSize >= size {
 			return nil
 		}
-		data, err := s.own.read(name, peerSize, min(size-peerSize, pieceBytes))
+		data, err := s.own.read(name, peerSize, min(size-peerSize, chunkBytes))
 		if err != nil {
 			return err
 		}
