@@ -96,6 +96,7 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 			continue
 		}
 		retry.Reset()
+		// The peer is reachable, so wake the loops that send, repair and restore copies.
 		notify(s.wakeShip)
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)

@@ -93,6 +93,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 		return 0, nil, fmt.Errorf("there are no copies for %q here", h.Owner)
 	}
 	if h.Owner != from { // allowed only for adopting the files of a removed node
+		// Refuse to append, and refuse any access while the owner is still a member or the membership list is empty.
 		if peers := s.cfg.Peers(); h.Op == opAppend || len(peers) == 0 || slices.Contains(peers, h.Owner) {
 			return 0, nil, fmt.Errorf("the copies of %s are not accessible to %s", h.Owner, from)
 		}

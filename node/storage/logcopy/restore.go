@@ -314,6 +314,7 @@ func (s *Service) storeClass(ctx context.Context, store Store, class event.Class
 			return err
 		}
 		for i := range all.Len() {
+			// Event loads the i-th event into e.
 			all.Event(i, &e)
 			if e.Class != class {
 				continue
@@ -325,6 +326,7 @@ func (s *Service) storeClass(ctx context.Context, store Store, class event.Class
 					return err
 				}
 			}
+			// Collect the logs that the store lacks and that are recent enough.
 			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > oldest {
 				missing.Add(&e)
 			}

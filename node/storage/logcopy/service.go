@@ -83,6 +83,7 @@ type Service struct {
 	dueLogs uint64         //
 	changed chan struct{}  // closed and replaced when copied or peers change
 
+	// The repair loop updates these two sizes.
 	backlog, bytes       int64
 	restoring            map[string]bool // files whose logs are not all in the store
 	needsMarking         bool            // the store was lost, and not every file is marked for restore yet

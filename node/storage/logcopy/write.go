@@ -81,6 +81,8 @@ func (w *writer) open() (err error) {
 	if err != nil {
 		return err
 	}
+	// Reconcile returns the number of logs that the journal has ever accepted. Waiting of them are not acknowledged
+	// yet.
 	accepted, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -101,7 +103,7 @@ func (w *writer) close() {
 	w.source = nil
 }
 
-// acknowledge acknowledges to the journal everything that has been written to files.
+// acknowledge tells the journal that everything written to files has been handled.
 func (w *writer) acknowledge() error {
 	if w.at.Next == 0 {
 		return nil
@@ -150,6 +152,7 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	if err := w.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
+	// at.Before counts the events that the journal accepted before this position.
 	if err := w.append(record, countLogs(at.Before)); err != nil {
 		return err
 	}
