@@ -19,15 +19,15 @@ import (
 // guardedDB wraps the open file. If the file turns out to be damaged, it is replaced by an empty one, and the
 // transaction is retried there.
 type guardedDB struct {
-	db      *boltfile.DB
-	store   *Store
-	endOnce sync.Once // triggered by damage or by Close
+	db         *boltfile.DB
+	store      *Store
+	retireOnce sync.Once // triggered by damage or by Close
 }
 
 // View runs a read-only transaction.
 func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 	err := g.db.View(f)
-	if next := g.successor(err); next != nil {
+	if next := g.replaceIfDamaged(err); next != nil {
 		return next.View(f)
 	}
 	return err
@@ -44,7 +44,7 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 		return deleteCursors(tx)
 	}
 	err := g.db.Update(change)
-	if next := g.successor(err); next != nil {
+	if next := g.replaceIfDamaged(err); next != nil {
 		return next.Update(change)
 	}
 	return err
@@ -53,19 +53,19 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 // Close closes the file, or its replacement if it has just been replaced.
 func (g *guardedDB) Close() error {
 	// Wait for a replacement that is in progress, and prevent a later one.
-	g.endOnce.Do(func() {})
+	g.retireOnce.Do(func() {})
 	if current := g.store.file.Load().db; current != g {
 		return current.Close()
 	}
 	return g.db.Close()
 }
 
-// successor replaces the file if err reports damage, and returns the replacement. It returns nil if the file was not
+// replaceIfDamaged replaces the file if err reports damage, and returns the replacement. It returns nil if the file was not
 // replaced or no new one could be created.
-func (g *guardedDB) successor(err error) *boltfile.DB {
+func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 	s := g.store
 	if errors.Is(err, boltfile.ErrDamaged) {
-		g.endOnce.Do(func() {
+		g.retireOnce.Do(func() {
 			s.inbound.cancelAll()
 			replaceErr := s.quarantine(err)
 			if replaceErr == nil {

@@ -163,7 +163,7 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 	}
 	// The second argument of within counts eighths of the limit. After an attempt that could evict nothing, wait until
 	// usage has grown by an eighth.
-	if used.minus(ev.stuckAt).within(limit, 1) {
+	if used.minus(ev.stuckAt).withinEighths(limit, 1) {
 		return nil
 	}
 	list, err := s.oldestFirst(ev.opts.Name)
@@ -176,7 +176,7 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
 		// last. list[n-1] is the newest item to evict.
 		remaining, n := used, 0
-		for i := 0; i < len(list) && (!remaining.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
+		for i := 0; i < len(list) && (!remaining.withinEighths(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
 			if s.priorityOf(ev, &list[i]) < minSpared {
 				remaining = remaining.minus(list[i].usage)
 				n = i + 1
@@ -185,7 +185,7 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
 		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
 		freed := used.minus(remaining)
-		if n == 0 || !remaining.within(limit, 7) && (minSpared < Referenced || freed.within(limit, 1)) {
+		if n == 0 || !remaining.withinEighths(limit, 7) && (minSpared < Referenced || freed.withinEighths(limit, 1)) {
 			continue
 		}
 		cutoff := list[n-1].at

@@ -25,8 +25,8 @@ func usageOf(key itemKey, r row) Usage {
 
 func (u Usage) minus(usage Usage) Usage { return Usage{u.Items - usage.Items, u.Bytes - usage.Bytes} }
 
-// within reports whether u is at most eighths/8 of limit.
-func (u Usage) within(limit Usage, eighths int64) bool {
+// withinEighths reports whether u is at most eighths/8 of limit.
+func (u Usage) withinEighths(limit Usage, eighths int64) bool {
 	return u.Items*8 <= limit.Items*eighths && u.Bytes*8 <= limit.Bytes*eighths
 }
 
