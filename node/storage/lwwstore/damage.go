@@ -60,8 +60,8 @@ func (g *guardedDB) Close() error {
 	return g.db.Close()
 }
 
-// replaceIfDamaged replaces the file if err reports damage, and returns the replacement. It returns nil if the file was not
-// replaced or no new one could be created.
+// replaceIfDamaged replaces the file if err reports damage, and returns the replacement. It returns nil if the file was
+// not replaced or no new one could be created.
 func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 	s := g.store
 	if errors.Is(err, boltfile.ErrDamaged) {
@@ -142,6 +142,7 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 	defer func() {
 		sessions.mu.Lock()
 		defer sessions.mu.Unlock()
+		// cancelAll has removed this session and counted it as stale.
 		if !sessions.open[&cancel] {
 			sessions.stale.Add(-1)
 		}

@@ -161,8 +161,8 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		ev.stuckAt = Usage{}
 		return nil
 	}
-	// The second argument of within counts eighths of the limit. After an attempt that could evict nothing, wait until
-	// usage has grown by an eighth.
+	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit. After an attempt that could evict
+	// nothing, wait until usage has grown by an eighth.
 	if used.minus(ev.stuckAt).withinEighths(limit, 1) {
 		return nil
 	}

@@ -120,6 +120,7 @@ func (s *Store) reopen() error {
 
 // create opens the file, and creates it with its buckets and a new ID if necessary.
 func (s *Store) create() error {
+	// The last argument says that values are encrypted, so a run of zeros in one counts as damage.
 	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType},
 		true)
 	if err != nil {
@@ -241,6 +242,7 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			case e.collection != cutoffCollection && (from == nil || inFuture):
 				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
 				e.at = s.assignTimestamp(t, e.itemKey, old, now)
+			// Drop an entry that is already evicted, and a value that has already expired.
 			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
@@ -256,6 +258,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			}
 			changeNumber := t.nextChangeNumber(now)
 			r := s.encodeRow(e, diskKey, changeNumber, arrived)
+			// For a row of another site, relay records its proof (the origin's signature) and the child whose quota it
+			// uses.
 			relay, fitsQuota := s.newRelayInfo(t, e, diskKey, r)
 			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
@@ -392,6 +396,8 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 // collects and sorts the keys first, because encrypted keys are not stored in order.
 func (s *Store) each(query itemKey, yield func(entry) bool) error {
 	prefix := itemKey{query.collection, query.origin, ""}.bytes()
+	// Without an origin, scan the whole collection. If the key contains a separator, scan only the keys that share its
+	// group tag.
 	if query.origin == "" {
 		prefix = prefix[:len(query.collection)+1]
 	} else if strings.ContainsAny(query.key, separators) {
@@ -424,6 +430,7 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 		memorySize := 0
 		logKey, k := c.Seek(encodeUint64(n + 1))
 		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
+			// The parent gets only rows that are marked for it, from origins whose data may pass through this site.
 			if r := row(t.items.Get(k)); !upward ||
 				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
 				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r),

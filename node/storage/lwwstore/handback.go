@@ -84,6 +84,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 				}
 			}
 		})
+		// chains holds the certificate chains needed to verify the page's signatures.
 		var chains [][]byte
 		if err == nil {
 			chains, err = s.sign(ctx, page)

@@ -97,6 +97,7 @@ func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 // replicateTo pushes changes to one peer, and reconnects after a failure, until ctx ends. upward means that the peer is
 // the parent site.
 func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
+	// Keep runs one session after another, with backoff.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := dial(ctx)
 		if err != nil {
@@ -217,6 +218,7 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 			err = s.write(list, &from)
 		}
 	}
+	// Either side closing the stream is a normal end.
 	if wire.Ended(err) {
 		return nil
 	}
@@ -261,6 +263,7 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
+		// Reject an entry that follows a full page, or whose key or value is too long.
 		if len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax || h.KeyLen > maxItemKeyBytes ||
 			int(h.ValueLen) > s2.MaxEncodedLen(ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
