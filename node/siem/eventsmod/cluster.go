@@ -278,7 +278,7 @@ func (m *Module) FullVolumes() map[string]float64 {
 	}
 	for _, s := range m.Store.States() {
 		if s.Alarm {
-			full[m.Config.Node] = s.Used
+			full[m.Config.Node] = s.UsedFraction
 		}
 	}
 	for _, n := range m.storageNodes() {

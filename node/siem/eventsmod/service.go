@@ -156,7 +156,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 			row.Error = a.Err.Error()
 		}
 		if i := slices.IndexFunc(states, func(s victorialogs.State) bool { return s.Class == a.Class }); i >= 0 {
-			row.Days = int(states[i].Kept / (24 * time.Hour))
+			row.Days = int(states[i].Retention / (24 * time.Hour))
 			row.Starts = states[i].Starts
 		}
 		out.Classes = append(out.Classes, row)
@@ -226,7 +226,7 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 			if s.Alarm {
 				return telemetry.Degraded, fmt.Sprintf(
 					"the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
-					100*s.Used)
+					100*s.UsedFraction)
 			}
 		}
 	}

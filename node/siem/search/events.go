@@ -46,17 +46,17 @@ func (s *Site) searchEvents(
 		return 0, nil, err
 	}
 	storeQuery := victorialogs.Query{
-		Query: parsed.Text,
-		Start: timeFromNanos(q.GetSince()),
-		End:   timeFromNanos(q.GetUntil()),
-		Only:  only,
+		Query:        parsed.Text,
+		Start:        timeFromNanos(q.GetSince()),
+		End:          timeFromNanos(q.GetUntil()),
+		ExtraFilters: only,
 	}
 	if fast, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
 		storeQuery.Query = fast
 		storeQuery.Indexed = true
 	}
 	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
-		storeQuery.Hidden = columns(q.GetHidden())
+		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
 	search := eventSearch{s, ctx, c, q, storeQuery, found, masking}
 	if parsed.Piped {
@@ -193,7 +193,7 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 		for _, b := range after.GetId()[:8] {
 			sequence = sequence<<8 | uint64(b)
 		}
-		storeQuery.Only = append(slices.Clip(storeQuery.Only), "event.sequence:<="+strconv.FormatUint(^sequence, 10))
+		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters), "event.sequence:<="+strconv.FormatUint(^sequence, 10))
 		limit++ // the row after may itself be among them
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
@@ -282,7 +282,7 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 		for i, v := range only {
 			quoted[i] = strconv.Quote(v)
 		}
-		storeQuery.Only = append(slices.Clip(storeQuery.Only),
+		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
 			strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
 	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))

@@ -40,16 +40,16 @@ const maxPreallocBytes = 16 << 20
 
 // client sends requests to the engine of one class.
 type client struct {
-	url     string
-	class   classConfig
-	node    string
-	account uint32 // tenant in a cluster
-	proc    *process
-	clock   *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
-	http    *http.Client
-	pool    sync.Pool // *rows
-	streams *streamAssigner
-	refused atomic.Uint64
+	url            string
+	class          classConfig
+	node           string
+	account        uint32 // tenant in a cluster
+	proc           *process
+	clock          *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
+	http           *http.Client
+	encoders       sync.Pool // *rows
+	streams        *streamAssigner
+	refusedInserts atomic.Uint64
 }
 
 func newClient(
@@ -70,7 +70,7 @@ func newClient(
 	if p != nil {
 		c.clock = p.cfg.Clock
 	}
-	c.pool.New = func() any {
+	c.encoders.New = func() any {
 		r := &rowEncoder{node: node, account: account, streams: c.streams}
 		if newEncryptor != nil {
 			r.encryptor = newEncryptor()
@@ -161,7 +161,7 @@ func (c *client) insertPath() string {
 
 // encode encodes a batch as rows. The caller returns the encoder to the pool.
 func (c *client) encode(b *event.Batch) *rowEncoder {
-	encoder := c.pool.Get().(*rowEncoder)
+	encoder := c.encoders.Get().(*rowEncoder)
 	encoder.reset(time.Now(), c.class.retention)
 	if !c.clock.Trusted() {
 		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
@@ -184,7 +184,7 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
 	}
 	encoder := cl.encode(b)
-	defer cl.pool.Put(encoder)
+	defer cl.encoders.Put(encoder)
 	if len(encoder.bytes) == 0 {
 		return nil
 	}
@@ -195,7 +195,7 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 		form.Set("ordered", "1")
 	}
 	if err := cl.do(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
-		cl.refused.Add(1)
+		cl.refusedInserts.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}
 	return nil

@@ -178,11 +178,11 @@ func conform(t *testing.T, s *victorialogs.Store) {
 
 	var newest []string
 	q = victorialogs.Query{
-		Query:  "destination.port:=3",
-		Limit:  2,
-		End:    start.Add(599 * time.Second),
-		Only:   []string{"source.ip:=10.0.0.5"},
-		Hidden: []string{"tags"},
+		Query:        "destination.port:=3",
+		Limit:        2,
+		End:          start.Add(599 * time.Second),
+		ExtraFilters: []string{"source.ip:=10.0.0.5"},
+		HiddenFields: []string{"tags"},
 	}
 	err = s.Query(ctx, event.ClassTraffic, q, func(r victorialogs.Row) error {
 		newest = append(newest, r.Get("event.sequence")+r.Get("tags"))

@@ -36,8 +36,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
 	p.quota = &quota{}
 	p.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
-	for _, use := range []string{"CA", "Cert", "Key"} {
-		p.flags = append(p.flags, "-storageNode.tls"+use+"File="+strconv.Quote(file))
+	for _, flagPart := range []string{"CA", "Cert", "Key"} {
+		p.flags = append(p.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(file))
 	}
 	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{

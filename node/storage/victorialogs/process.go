@@ -56,8 +56,8 @@ type process struct {
 	dirFile           *os.File
 
 	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
-	volumeFree int64
-	dropped    atomic.Uint64
+	volumeFree  int64
+	droppedRows atomic.Uint64
 }
 
 func newProcess(cfg Config, cls classConfig, dir string) *process {
@@ -87,8 +87,8 @@ func (p *process) fillState(s *State) {
 	s.Up = p.up
 	s.Starts = p.starts
 	s.LastExitReason = p.lastExitReason
-	s.Dropped = p.dropped.Load()
-	s.Used = p.disk.usedFraction()
+	s.Dropped = p.droppedRows.Load()
+	s.UsedFraction = p.disk.usedFraction()
 	s.Free = p.disk.free
 	s.Alarm = p.disk.alarm
 }
@@ -190,20 +190,20 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("make a pipe from the engine: %w", err)
 	}
-	stderr := &engineLog{log: p.log, dropped: &p.dropped}
+	stderr := &engineLog{log: p.log, dropped: &p.droppedRows}
 	cmd.Stderr = stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the engine: %w", err)
 	}
 	defer stdin.Close() // the engine exits when its stdin closes, so it also stops after a panic here
-	ended := make(chan error, 1)
+	exited := make(chan error, 1)
 	ready := make(chan struct{})
 	go func() {
 		line, _ := bufio.NewReader(io.LimitReader(stdout, 64)).ReadString('\n')
 		if line == "ready\n" {
 			close(ready)
 		}
-		ended <- stderr.exitError(cmd.Wait())
+		exited <- stderr.exitError(cmd.Wait())
 	}()
 	startTimer := time.NewTimer(startTimeout)
 	defer startTimer.Stop()
@@ -220,19 +220,19 @@ func (p *process) runOnce(ctx context.Context) error {
 			ready = nil
 		case <-startTimer.C:
 			_ = cmd.Process.Kill() // the exit is reported on ended
-			p.log.Debug("the event store's engine was killed", "ended", <-ended)
+			p.log.Debug("the event store's engine was killed", "ended", <-exited)
 			return fmt.Errorf("the engine did not open its storage within %s", startTimeout)
-		case err := <-ended:
+		case err := <-exited:
 			return err
 		case <-ctx.Done():
 			_ = stdin.Close() // asks the engine to exit
 			select {
-			case err := <-ended:
+			case err := <-exited:
 				p.log.Debug("the event store's engine ended", "error", err)
 			case <-time.After(stopTimeout):
 				_ = cmd.Process.Kill()
 				p.log.Error("the event store's engine did not end by itself and was killed", "after", stopTimeout,
-					"ended", <-ended)
+					"ended", <-exited)
 			}
 			return nil
 		}

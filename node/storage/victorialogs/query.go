@@ -20,16 +20,16 @@ import (
 
 // Query describes a search. Its context bounds its duration, because closing the request stops the engine's work.
 type Query struct {
-	Query      string    // LogsQL
-	Start, End time.Time // Start is inclusive, End exclusive; zero = unbounded
-	Only       []string  // extra filters that every row must pass, from the caller's rights
-	Hidden     []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
-	Limit      int       // the newest rows only; 0 = all, in any order
-	Indexed    bool      // Query comes from logsql.Indexed; otherwise logsql.WordsField is hidden
+	Query        string    // LogsQL
+	Start, End   time.Time // Start is inclusive, End exclusive; zero = unbounded
+	ExtraFilters []string  // extra filters that every row must pass, from the caller's rights
+	HiddenFields []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
+	Limit        int       // the newest rows only; 0 = all, in any order
+	Indexed      bool      // Query comes from logsql.Indexed; otherwise logsql.WordsField is hidden
 }
 
 func (q *Query) form() url.Values {
-	f := url.Values{"query": {q.Query}, "extra_filters": q.Only}
+	f := url.Values{"query": {q.Query}, "extra_filters": q.ExtraFilters}
 	// Set the reference time for relative filters such as "_time:5m". It would otherwise be End.
 	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
 	if !q.Start.IsZero() {
@@ -41,7 +41,7 @@ func (q *Query) form() url.Values {
 	if q.Limit > 0 {
 		f.Set("limit", strconv.Itoa(q.Limit))
 	}
-	hidden := q.Hidden
+	hidden := q.HiddenFields
 	if !q.Indexed {
 		hidden = append(slices.Clip(hidden), logsql.WordsField)
 	}

@@ -43,24 +43,24 @@ const (
 
 // rowEncoder encodes events as rows. It is reused for many batches.
 type rowEncoder struct {
-	node        string
-	account     uint32
-	encryptor   ValueEncryptor // nil = no encryption
-	streams     *streamAssigner
-	words       logsql.Words
-	bytes       []byte
-	seen        []uint32 // by event.Name: the number of the last row that had the field
-	rowNumber   uint32
-	customNames []string    // this row's field names that are not in the event dictionary
-	spans       []fieldSpan // the fields of this row
-	present     []uint64    // bit set of the ranks of this row's fields
-	spanOf      []uint16    // index into spans, by rank
-	scratch     []byte
-	times       timeFormatter
-	truncated   bool // part of this row was omitted
-	oldest      int64
-	newest      int64
-	now         int64
+	node             string
+	account          uint32
+	encryptor        ValueEncryptor // nil = no encryption
+	streams          *streamAssigner
+	words            logsql.Words
+	bytes            []byte
+	lastRowWithField []uint32 // by event.Name: the number of the last row that had the field
+	rowNumber        uint32
+	customNames      []string    // this row's field names that are not in the event dictionary
+	spans            []fieldSpan // the fields of this row
+	present          []uint64    // bit set of the ranks of this row's fields
+	spanOf           []uint16    // index into spans, by rank
+	scratch          []byte
+	times            timeFormatter
+	truncated        bool // part of this row was omitted
+	oldestAccepted   int64
+	newestAccepted   int64
+	now              int64
 }
 
 // reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would
@@ -68,8 +68,8 @@ type rowEncoder struct {
 func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
 	r.setClock(now, retention)
-	if r.seen == nil {
-		r.seen = make([]uint32, event.Names())
+	if r.lastRowWithField == nil {
+		r.lastRowWithField = make([]uint32, event.Names())
 		r.present = make([]uint64, knownColumns.ranks/64+1)
 		r.spanOf = make([]uint16, knownColumns.ranks)
 	}
@@ -78,14 +78,14 @@ func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 // acceptTimesNear widens the range of accepted times to cover an independent estimate of the current time, so that logs
 // keep their true dates while the system clock is wrong.
 func (r *rowEncoder) acceptTimesNear(expected time.Time, retention time.Duration) {
-	r.oldest = min(r.oldest, expected.Add(24*time.Hour-retention).UnixNano())
-	r.newest = max(r.newest, expected.Add(time.Hour).UnixNano())
+	r.oldestAccepted = min(r.oldestAccepted, expected.Add(24*time.Hour-retention).UnixNano())
+	r.newestAccepted = max(r.newestAccepted, expected.Add(time.Hour).UnixNano())
 }
 
 func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 	r.now = now.UnixNano()
-	r.oldest = now.Add(24*time.Hour - retention).UnixNano()
-	r.newest = now.Add(time.Hour).UnixNano()
+	r.oldestAccepted = now.Add(24*time.Hour - retention).UnixNano()
+	r.newestAccepted = now.Add(time.Hour).UnixNano()
 }
 
 // timeOf returns the time under which an event is stored, and reports whether that replaces the event's own time. It
@@ -96,11 +96,11 @@ func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
 	// The allowed lead is measured from the arrival, so that every copy of the event gets the same time, however late
 	// it is written.
-	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
+	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newestAccepted-r.now)
 	switch {
-	case !replayed && !inFuture && e.Time > r.oldest && e.Time <= r.newest:
+	case !replayed && !inFuture && e.Time > r.oldestAccepted && e.Time <= r.newestAccepted:
 		return e.Time, false
-	case e.Ingest > r.oldest && e.Ingest <= r.newest:
+	case e.Ingest > r.oldestAccepted && e.Ingest <= r.newestAccepted:
 		return e.Ingest, true
 	}
 	return r.now, true
@@ -130,7 +130,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.addText(knownColumns.part, partKnown)
 	r.addText(knownColumns.dataset, e.Kind)
 	r.addText(knownColumns.byName[event.Node], r.node)
-	r.seen[event.Node] = r.rowNumber
+	r.lastRowWithField[event.Node] = r.rowNumber
 	r.addUint(knownColumns.sequence, e.Sequence)
 	r.addUint(knownColumns.severity, uint64(e.Severity))
 	if e.Ingest != 0 && e.Ingest != at {
@@ -138,7 +138,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	}
 	if replaced {
 		r.addTime(knownColumns.byName[event.TimeClaimed], e.Time)
-		r.seen[event.TimeClaimed] = r.rowNumber
+		r.lastRowWithField[event.TimeClaimed] = r.rowNumber
 	}
 	if r.encryptor != nil {
 		r.encryptor.Start(e)
@@ -225,10 +225,10 @@ func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 // beginFieldOnce writes the name of a field and returns true, unless the row already has that field.
 func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if n := f.Name(); n.Known() {
-		if r.seen[n] == r.rowNumber {
+		if r.lastRowWithField[n] == r.rowNumber {
 			return false
 		}
-		r.seen[n] = r.rowNumber
+		r.lastRowWithField[n] = r.rowNumber
 		r.beginField(knownColumns.byName[n])
 		return true
 	}

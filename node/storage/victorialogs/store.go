@@ -178,8 +178,8 @@ type State struct {
 	Up             bool
 	Starts         uint64        // number of times that its process has started
 	LastExitReason string        // reason for the last exit; "" = none yet
-	Kept           time.Duration // retention period
-	Used           float64       // used fraction of the volume, 0 to 1
+	Retention      time.Duration // retention period
+	UsedFraction   float64       // used fraction of the volume, 0 to 1
 	Free           int64         // free bytes on the volume
 	Alarm          bool          // the volume is fuller than DiskAlarm
 	Refused        uint64        // inserts that the engine did not accept
@@ -191,7 +191,7 @@ type State struct {
 func (s *Store) States() []State {
 	list := make([]State, 0, numClasses)
 	for _, c := range s.clients {
-		st := State{Class: c.class.name, Kept: c.class.retention, Up: true, Refused: c.refused.Load()}
+		st := State{Class: c.class.name, Retention: c.class.retention, Up: true, Refused: c.refusedInserts.Load()}
 		if c.proc != nil {
 			c.proc.fillState(&st)
 		}

@@ -145,7 +145,7 @@ func TestIndexedWordsFindExactlyWhatTheScanFinds(t *testing.T) {
 			continue
 		}
 		if r.IntN(4) == 0 {
-			fast.Hidden, scan.Hidden = []string{"tags", "own"}, []string{"tags", "own"}
+			fast.HiddenFields, scan.HiddenFields = []string{"tags", "own"}, []string{"tags", "own"}
 		}
 		got, want := answer(t, s, fast), answer(t, s, scan)
 		if !slices.Equal(got, want) {
@@ -211,8 +211,8 @@ func TestAWordIsFoundWithoutReadingOtherRows(t *testing.T) {
 func TestEveryHiddenFieldIsHidden(t *testing.T) {
 	s := searchStore(t, t.TempDir(), 8)
 	rows := strings.Join(answer(t, s, victorialogs.Query{
-		Query:  "*",
-		Hidden: []string{"source.port", "source.ip", "host.*"},
+		Query:        "*",
+		HiddenFields: []string{"source.port", "source.ip", "host.*"},
 	}), "")
 	if !strings.Contains(rows, "_msg") || strings.Contains(rows, "source.") || strings.Contains(rows, "host.name") {
 		t.Error(rows)

@@ -66,9 +66,9 @@ func Search(
 		}
 		for _, p := range intel.Places() {
 			q := victorialogs.Query{
-				Query: filter(p, claims),
-				End:   before,
-				Only:  []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
+				Query:        filter(p, claims),
+				End:          before,
+				ExtraFilters: []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
 			}
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)

@@ -87,7 +87,7 @@ func New(cfg Config) (*Service, error) {
 				Mark:   counts.Mark{Next: next, Stored: stored, At: cfg.Clock.Now()},
 			}
 		}
-		record.Retention = storage.Kept
+		record.Retention = storage.Retention
 		if err := record.Save(c.state.Dir); err != nil {
 			return nil, err
 		}
