@@ -47,11 +47,13 @@ type client struct {
 	proc           *process
 	clock          *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
 	http           *http.Client
-	encoders       sync.Pool // *rows
+	encoders       sync.Pool // reuses *rowEncoder values
 	streams        *streamAssigner
 	refusedInserts atomic.Uint64
 }
 
+// newClient returns a client for one class. p is the embedded engine, which is dialled through its Unix socket, or nil
+// for a cluster at baseURL.
 func newClient(
 	baseURL, node string,
 	account uint32,
@@ -96,6 +98,7 @@ func newClient(
 // call makes one POST request, and the caller closes the response body. If body is nil, form is sent as the body;
 // otherwise form goes into the URL.
 func (c *client) call(ctx context.Context, path string, form url.Values, body []byte) (io.ReadCloser, error) {
+	// Generation 0 means that the embedded engine is not running.
 	if c.proc != nil && c.proc.generation() == 0 {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrDown)
 	}

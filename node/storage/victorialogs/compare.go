@@ -123,6 +123,7 @@ func (s *Store) FindMissing(
 	if err != nil || count == 0 {
 		return err
 	}
+	// Halve a span that has too many events to compare in memory.
 	if width := span.Next - span.First; count > maxComparedRows && width > 1 {
 		lower, upper := span, span
 		lower.Next = span.First + width/2

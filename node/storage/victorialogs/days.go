@@ -61,6 +61,8 @@ func (d *Days) Close() error {
 	return d.dirFile.Close()
 }
 
+// call posts a form with one field, name=value, to one of the engine's partition endpoints, and returns the response
+// body.
 func (d *Days) call(ctx context.Context, path, name, value string) ([]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine/internal/partition/"+path,
 		strings.NewReader(url.Values{name: {value}}.Encode()))

@@ -67,6 +67,8 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 		return err
 	}
 	for _, day := range stored {
+		// UnconfirmedSpanAge takes the system clock at face value, whereas SpanAge discounts jumps that are not yet
+		// confirmed.
 		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.retention {
 			continue
 		}

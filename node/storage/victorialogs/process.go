@@ -109,6 +109,8 @@ func (p *process) waitReady(ctx context.Context) error {
 	}
 }
 
+// setUp records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty exitReason
+// keeps the previous one.
 func (p *process) setUp(up bool, exitReason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -219,7 +221,7 @@ func (p *process) runOnce(ctx context.Context) error {
 			startTimer.Stop()
 			ready = nil
 		case <-startTimer.C:
-			_ = cmd.Process.Kill() // the exit is reported on ended
+			_ = cmd.Process.Kill() // the exit is reported on the exited channel
 			p.log.Debug("the event store's engine was killed", "ended", <-exited)
 			return fmt.Errorf("the engine did not open its storage within %s", startTimeout)
 		case err := <-exited:

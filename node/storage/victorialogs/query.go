@@ -22,10 +22,10 @@ import (
 type Query struct {
 	Query        string    // LogsQL
 	Start, End   time.Time // Start is inclusive, End exclusive; zero = unbounded
-	ExtraFilters []string  // extra filters that every row must pass, from the caller's rights
+	ExtraFilters []string  // filters that every row must also pass; they enforce the caller's permissions
 	HiddenFields []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
 	Limit        int       // the newest rows only; 0 = all, in any order
-	Indexed      bool      // Query comes from logsql.Indexed; otherwise logsql.WordsField is hidden
+	Indexed      bool      // the query was rewritten by logsql.Indexed to use the word index column, logsql.WordsField, which is otherwise hidden
 }
 
 func (q *Query) form() url.Values {
@@ -124,6 +124,7 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	}
 	row := make(Row, 0, o.Len())
 	o.Visit(func(name []byte, v *fastjson.Value) {
+		// columnPart is an internal tag that assigns the row to a stream.
 		if string(name) != columnPart {
 			row = append(row, Value{string(name), string(v.GetStringBytes())})
 		}

@@ -53,7 +53,7 @@ type rowEncoder struct {
 	rowNumber        uint32
 	customNames      []string    // this row's field names that are not in the event dictionary
 	spans            []fieldSpan // the fields of this row
-	present          []uint64    // bit set of the ranks of this row's fields
+	present          []uint64    // bit set of this row's fields by rank, which is a known column's position in sort order
 	spanOf           []uint16    // index into spans, by rank
 	scratch          []byte
 	times            timeFormatter
@@ -117,6 +117,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
+	// The part tag divides the rows of one event kind among streams. partKnown is for rows without custom field names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - streamStart
 	b[streamStart-2] = byte(size) | 0x80
@@ -136,6 +137,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	if e.Ingest != 0 && e.Ingest != at {
 		r.addTime(knownColumns.ingested, e.Ingest)
 	}
+	// If the row is stored under another time, keep the event's own time in the TimeClaimed field.
 	if replaced {
 		r.addTime(knownColumns.byName[event.TimeClaimed], e.Time)
 		r.lastRowWithField[event.TimeClaimed] = r.rowNumber
@@ -239,6 +241,7 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if long := name; len(long) > nameBytesMax {
 		name = clip(long, nameBytesMax)
 		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
+			// The suffix takes 9 bytes: a tilde and 8 hex digits.
 			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
 		}
 	}

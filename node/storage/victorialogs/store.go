@@ -110,6 +110,7 @@ func New(cfg Config) (*Store, error) {
 			cls.retention = cfg.Retention[i]
 		}
 		if cfg.URL != "" {
+			// In a cluster at a URL, each class is its own tenant, numbered from 1.
 			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), cls, nil, cfg.NewEncryptor)
 			continue
 		}
