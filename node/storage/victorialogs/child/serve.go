@@ -41,6 +41,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		return err
 	}
 	server := &http.Server{Handler: newEngineHandler(), ReadHeaderTimeout: 10 * time.Second}
+	// A merger stores nothing itself. It only combines the search results of storage nodes.
 	if isMerger() {
 		server.Handler = &merger{next: server.Handler}
 	} else {
