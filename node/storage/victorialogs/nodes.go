@@ -41,18 +41,18 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	}
 	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{
-		Class:  cls.name,
-		Sender: cfg.Node + cfg.Purpose,
-		Nodes:  cfg.Nodes,
-		Dir:    outboxDir(cfg.Dir, cls.name),
-		TLS:    key,
-		Days:   wholeDays(cls.retention),
+		Class:         cls.name,
+		Sender:        cfg.Node + cfg.Purpose,
+		Nodes:         cfg.Nodes,
+		Dir:           outboxDir(cfg.Dir, cls.name),
+		TLS:           key,
+		RetentionDays: wholeDays(cls.retention),
 		// Sent batches are kept for this long, until the storage node has written them to disk.
-		Hold:    DurabilityDelay,
-		Version: protocolVersion,
-		Merger:  waitReadyTransport{c.http.Transport, p},
-		Logger:  p.log,
-		Clock:   cfg.Clock,
+		DurabilityDelay: DurabilityDelay,
+		Version:         protocolVersion,
+		Merger:          waitReadyTransport{c.http.Transport, p},
+		Logger:          p.log,
+		Clock:           cfg.Clock,
 		// A mirror is the second of two full copies of the events.
 		Second:   cfg.Purpose == mirrorPurpose,
 		OtherDir: otherOutboxDir(cfg, cls.name),

@@ -72,7 +72,7 @@ func (e *servedEngine) Status() (cluster.Status, error) {
 	expiredBefore, expiryErr := readExpiry(p.dir)
 	status := cluster.Status{
 		ID:            string(id),
-		Days:          wholeDays(p.class.retention),
+		RetentionDays: wholeDays(p.class.retention),
 		Size:          size,
 		Free:          free,
 		Full:          free < uint64(p.cfg.MinFree),

@@ -30,7 +30,7 @@ type Copies struct {
 func NewCopies(pools ...*Pool) *Copies {
 	c := &Copies{pools: pools, Behind: func(int) bool { return false }, IsMember: func(string) bool { return true }}
 	for _, p := range pools {
-		p.lacking = c.lackingMask
+		p.lackingMask = c.lackingMask
 	}
 	return c
 }

@@ -186,8 +186,8 @@ func (p *Pool) rememberNewest(segmentPath string) error {
 
 // detectRollback asks a storage node for the last row that it has written. A directory that was restored from an older
 // copy lacks that row.
-func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, box *outbox) error {
-	file := filepath.Join(box.dir, newestFile)
+func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, nodeOutbox *outbox) error {
+	file := filepath.Join(nodeOutbox.dir, newestFile)
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -205,7 +205,7 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, box 
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if err := p.noteLossLocked(m, filepath.Base(box.dir)); err != nil {
+	if err := p.noteLossLocked(m, filepath.Base(nodeOutbox.dir)); err != nil {
 		return err
 	}
 	return durable.Remove(file)
@@ -217,14 +217,14 @@ func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	if err := p.noteLossLocked(m, filepath.Base(dir)); err != nil {
 		return err
 	}
-	if err := m.box.close(); err != nil {
+	if err := m.outbox.close(); err != nil {
 		return err
 	}
 	// Remove the address first, so that after a crash the old outbox is treated as an orphan.
-	if err := durable.Remove(filepath.Join(m.box.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := durable.Remove(filepath.Join(m.outbox.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return moveSegments(m.box.dir, dir)
+	return moveSegments(m.outbox.dir, dir)
 }
 
 // admitLocked refuses a newly listed storage node whose events are also on the pool's other storage nodes. That is the
@@ -237,10 +237,10 @@ func (p *Pool) admitLocked(id string) error {
 	}
 	superseded := slices.Contains(p.history.Superseded, id)
 	for _, other := range p.members {
-		if other.box == nil {
+		if other.outbox == nil {
 			continue
 		}
-		otherID := filepath.Base(other.box.dir)
+		otherID := filepath.Base(other.outbox.dir)
 		if superseded && !slices.Contains(p.history.Superseded, otherID) {
 			return errors.New(
 				"its events were stored again after it was taken out, and would be found twice: empty its directory")
@@ -288,7 +288,7 @@ func (p *Pool) pickForRefillLocked() (*member, error) {
 		}
 	}
 	for _, m := range p.members {
-		if m.box == nil || filepath.Base(m.box.dir) != p.history.RefillTo || m.status.Full {
+		if m.outbox == nil || filepath.Base(m.outbox.dir) != p.history.RefillTo || m.status.Full {
 			continue
 		}
 		if m.token == "" {

@@ -33,17 +33,17 @@ const (
 
 // Config configures a Pool.
 type Config struct {
-	Class   string          // events, logs or alerts
-	Sender  string          // identifies this process to the storage nodes
-	Nodes   func() []string // host:port of each storage node; called every second
-	Dir     string          // holds one outbox per storage node, named by Status.ID
-	TLS     *tls.Config
-	Days    int               // a storage node must keep events this long
-	Hold    time.Duration     // time after which an engine has written acknowledged rows to disk
-	Version string            // version of the engine's insert protocol
-	Merger  http.RoundTripper // the local engine that merges search results
-	Logger  *slog.Logger
-	Clock   *clockguard.Guard // while it is trusted, the time is sent to the storage nodes; nil = never sent
+	Class           string          // events, logs or alerts
+	Sender          string          // identifies this process to the storage nodes
+	Nodes           func() []string // host:port of each storage node; called every second
+	Dir             string          // holds one outbox per storage node, named by Status.ID
+	TLS             *tls.Config
+	RetentionDays   int               // a storage node must keep events this long
+	DurabilityDelay time.Duration     // time after which an engine has written acknowledged rows to disk
+	Version         string            // version of the engine's insert protocol
+	Merger          http.RoundTripper // the local engine that merges search results
+	Logger          *slog.Logger
+	Clock           *clockguard.Guard // while it is trusted, the time is sent to the storage nodes; nil = never sent
 
 	Second   bool   // this pool is the second of two copies
 	OtherDir string // Dir of the other copy, even if that is not in use now
@@ -58,8 +58,8 @@ type Pool struct {
 	generation     atomic.Uint64
 	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
 	firstCheckDone chan struct{}      // closed after the first check
-	once           sync.Once
-	lacking        func() uint8 // see Copies.lackingMask
+	firstCheckOnce sync.Once
+	lackingMask    func() uint8 // see Copies.lackingMask
 
 	mu      sync.Mutex
 	members []*member
@@ -75,7 +75,7 @@ type member struct {
 	writeMu sync.Mutex // held while rows are sent to it
 
 	// The fields below are guarded by Pool.mu.
-	box               *outbox // nil until the storage node has responded once
+	outbox            *outbox // nil until the storage node has responded once
 	token             string  // session token; "" while the storage node is down
 	downReason        error   // nil while it is up
 	status            Status
@@ -98,7 +98,7 @@ func New(cfg Config) (*Pool, error) {
 		DisableCompression:  true,
 	}
 	p.generation.Store(1)
-	p.lacking = func() uint8 { return 0 }
+	p.lackingMask = func() uint8 { return 0 }
 	if err := p.loadHistory(); err != nil {
 		return nil, err
 	}
@@ -127,7 +127,7 @@ func (p *Pool) Run(ctx context.Context) {
 				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
 			}
 		}
-		p.once.Do(func() { close(p.firstCheckDone) })
+		p.firstCheckOnce.Do(func() { close(p.firstCheckDone) })
 		close(done)
 		done = make(chan struct{})
 		lastProblem = problem
@@ -167,7 +167,7 @@ func await(ctx context.Context, done <-chan struct{}) error {
 // the outboxes that are due.
 func (p *Pool) Generation() uint64 {
 	for _, m := range p.listMembers() {
-		if box, _ := p.state(m); box != nil {
+		if box, _ := p.outboxAndSession(m); box != nil {
 			_ = p.noteOutboxError(box.sync()) // an error increments the generation
 		}
 	}
@@ -189,10 +189,10 @@ func (p *Pool) listMembers() []*member {
 	return slices.Clone(p.members)
 }
 
-func (p *Pool) state(m *member) (*outbox, session) {
+func (p *Pool) outboxAndSession(m *member) (*outbox, session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return m.box, session{m.address, m.token}
+	return m.outbox, session{m.address, m.token}
 }
 
 func (p *Pool) markDown(m *member, err error) {
@@ -218,7 +218,7 @@ func (p *Pool) retire(m *member) {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
 	p.markDown(m, context.Canceled)
-	if box, _ := p.state(m); box != nil {
+	if box, _ := p.outboxAndSession(m); box != nil {
 		_ = p.noteOutboxError(box.close()) // an error increments the generation
 	}
 }
@@ -286,7 +286,7 @@ func (p *Pool) syncMembers(addresses []string) error {
 				err = durable.Remove(filepath.Join(dir, addressFile))
 			}
 		} else if !slices.Contains(old, members[i]) {
-			members[i].box = &outbox{dir: dir}
+			members[i].outbox = &outbox{dir: dir}
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
@@ -302,7 +302,7 @@ func (p *Pool) syncMembers(addresses []string) error {
 // checkMember refreshes the status of a storage node that is up, and releases the batches that it has written to disk.
 // It opens a new session with one that is down.
 func (p *Pool) checkMember(ctx context.Context, m *member) {
-	if box, sess := p.state(m); sess.token != "" {
+	if box, sess := p.outboxAndSession(m); sess.token != "" {
 		requestedAt := time.Now()
 		p.setStatusRequestedAt(m, requestedAt)
 		status, err := p.fetchStatus(ctx, sess, pathStatus+"?"+p.senderParams().Encode())
@@ -314,7 +314,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			err = p.noteOutboxError(box.release(requestedAt.Add(-p.cfg.Hold), p.rememberNewest))
+			err = p.noteOutboxError(box.release(requestedAt.Add(-p.cfg.DurabilityDelay), p.rememberNewest))
 		}
 		if err == nil {
 			return
@@ -339,11 +339,11 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	if err != nil {
 		return err
 	}
-	if status.Days < p.cfg.Days {
+	if status.RetentionDays < p.cfg.RetentionDays {
 		return fmt.Errorf("it keeps %s for %d days, and %d are required: start it with a larger --%s", p.cfg.Class,
-			status.Days, p.cfg.Days, p.cfg.Class)
+			status.RetentionDays, p.cfg.RetentionDays, p.cfg.Class)
 	}
-	box, err := p.identify(m, status.ID)
+	box, err := p.outboxFor(m, status.ID)
 	if err != nil {
 		return err
 	}
@@ -370,8 +370,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 // validID matches a Status.ID, which has the form of a result of rand.Text.
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
-// identify returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
-func (p *Pool) identify(m *member, id string) (*outbox, error) {
+// outboxFor returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
+func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
 		return nil, errors.New("it is not a storage node")
 	}
@@ -381,15 +381,15 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	dir := filepath.Join(p.cfg.Dir, id)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if m.box != nil && m.box.dir == dir {
-		return m.box, nil
+	if m.outbox != nil && m.outbox.dir == dir {
+		return m.outbox, nil
 	}
 	for _, other := range p.members {
-		if other.box != nil && other.box.dir == dir {
+		if other.outbox != nil && other.outbox.dir == dir {
 			return nil, fmt.Errorf("it is the same storage node as %s: list it once", other.address)
 		}
 	}
-	if m.box == nil {
+	if m.outbox == nil {
 		if err := p.admitLocked(id); err != nil {
 			return nil, err
 		}
@@ -397,7 +397,7 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
-	if m.box != nil {
+	if m.outbox != nil {
 		if err := p.replaceOutboxLocked(m, dir); err != nil {
 			return nil, err
 		}
@@ -405,10 +405,10 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
 		return nil, err
 	}
-	m.box, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool {
+	m.outbox, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool {
 		return orphan == dir
 	})
-	return m.box, nil
+	return m.outbox, nil
 }
 
 // adoptOrphans moves the outboxes of removed storage nodes to one that is up. It does nothing until all members have
@@ -417,14 +417,14 @@ func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans := slices.Clone(p.orphans)
 	to := p.pickLocked()
-	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
+	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.outbox == nil })
 	p.mu.Unlock()
 	if len(orphans) == 0 || to == nil || anyUnidentified {
 		return nil
 	}
 	to.writeMu.Lock()
 	p.markDown(to, errResending)
-	box, _ := p.state(to)
+	box, _ := p.outboxAndSession(to)
 	var err error
 	for _, dir := range orphans {
 		err = errors.Join(err, moveSegments(dir, box.dir))
@@ -456,7 +456,7 @@ func moveSegments(from, to string) error {
 // Drained reports whether all outboxes are empty.
 func (p *Pool) Drained() bool {
 	for _, m := range p.listMembers() {
-		if box, _ := p.state(m); box != nil {
+		if box, _ := p.outboxAndSession(m); box != nil {
 			if paths, err := segmentsIn(box.dir); err != nil || len(paths) > 0 {
 				return false
 			}

@@ -120,14 +120,14 @@ func testKey(t *testing.T) *tls.Config {
 func newSite(t *testing.T, hold time.Duration) *site {
 	s := &site{t: t, engines: map[string]*fakeEngine{}}
 	s.cfg = Config{
-		Class:  "logs",
-		Sender: "440000/n1",
-		Dir:    t.TempDir(),
-		TLS:    testKey(t),
-		Days:   184,
-		Hold:   hold,
-		Merger: fakeMerger{},
-		Logger: slog.New(slog.DiscardHandler),
+		Class:           "logs",
+		Sender:          "440000/n1",
+		Dir:             t.TempDir(),
+		TLS:             testKey(t),
+		RetentionDays:   184,
+		DurabilityDelay: hold,
+		Merger:          fakeMerger{},
+		Logger:          slog.New(slog.DiscardHandler),
 	}
 	s.cfg.Nodes = func() []string {
 		s.mu.Lock()
@@ -170,7 +170,7 @@ func (s *site) serve(e *fakeEngine, key *tls.Config) string {
 }
 
 func (s *site) add(free uint64) (*fakeEngine, string) {
-	e := &fakeEngine{life: 1, status: Status{ID: rand.Text(), Days: 184, Free: free}}
+	e := &fakeEngine{life: 1, status: Status{ID: rand.Text(), RetentionDays: 184, Free: free}}
 	return e, s.serve(e, s.cfg.TLS)
 }
 
@@ -296,7 +296,7 @@ func TestInsertOfAnEarlierSessionIsRefused(t *testing.T) {
 	s := newSite(t, time.Hour)
 	e, _ := s.add(1)
 	m := s.listMembers()[0]
-	_, old := s.state(m)
+	_, old := s.outboxAndSession(m)
 	s.markDown(m, context.DeadlineExceeded)
 	s.look()
 	if err := s.insertAt(t.Context(), old,
@@ -351,7 +351,7 @@ func TestOutboxIsEmptiedOnlyByALivingEngine(t *testing.T) {
 		t.Error("a written batch is kept")
 	}
 	e.kill(2)
-	box, _ := s.state(s.listMembers()[0])
+	box, _ := s.outboxAndSession(s.listMembers()[0])
 	check(t, box.add(s.encoder.EncodeAll(testRow(nil, 2), nil)))
 	box.markAcked()
 	if s.look(); s.Drained() {
@@ -371,7 +371,7 @@ func TestUnfitStorageNodesAreDown(t *testing.T) {
 	}
 	e, _ := s.add(1)
 	fault(s.serve(e, s.cfg.TLS), "same storage node")
-	fault(s.serve(&fakeEngine{life: 1, status: Status{ID: rand.Text(), Days: 30}}, s.cfg.TLS), "30 days")
+	fault(s.serve(&fakeEngine{life: 1, status: Status{ID: rand.Text(), RetentionDays: 30}}, s.cfg.TLS), "30 days")
 	fault(s.serve(&fakeEngine{life: 1}, testKey(t)), "certificate")
 }
 

@@ -79,7 +79,7 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 
 // senderParams returns the query parameters that this node sends with each status request.
 func (p *Pool) senderParams() url.Values {
-	query := url.Values{"lacking": {strconv.Itoa(int(p.lacking()))}}
+	query := url.Values{"lacking": {strconv.Itoa(int(p.lackingMask()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
 		query.Set("time", strconv.FormatInt(time.Now().Unix(), 10))
 	}
@@ -177,7 +177,7 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
-	box, to := p.state(m)
+	box, to := p.outboxAndSession(m)
 	if to.token == "" {
 		return false, nil
 	}

@@ -33,12 +33,12 @@ const (
 
 // Status is a storage node's report on one class of events.
 type Status struct {
-	ID      string `json:"id"` // identifies the data directory
-	Days    int    `json:"days"`
-	Size    uint64 `json:"size"` // size of the volume
-	Free    uint64 `json:"free"`
-	Full    bool   `json:"full"`
-	Session string `json:"session,omitempty"`
+	ID            string `json:"id"` // identifies the data directory
+	RetentionDays int    `json:"days"`
+	Size          uint64 `json:"size"` // size of the volume
+	Free          uint64 `json:"free"`
+	Full          bool   `json:"full"`
+	Session       string `json:"session,omitempty"`
 	// ExpiredBefore is the first day (20060102, UTC) that the storage node has not deliberately deleted. Events of
 	// earlier days do not count as missing.
 	ExpiredBefore string `json:"expired_before,omitempty"`
