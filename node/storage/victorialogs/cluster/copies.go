@@ -99,6 +99,7 @@ func (c *Copies) combinedGapReason() error {
 	for i := range gaps {
 		gaps[i] = c.gapReason(i)
 		if gaps[i] == nil {
+			// This copy has no known gap, so the reason must be that it did not answer.
 			gaps[i] = errSilent
 		}
 	}
@@ -221,6 +222,7 @@ func (p *Pool) lackingReports() map[string]uint8 {
 	defer p.mu.Unlock()
 	all := map[string]uint8{}
 	for _, m := range p.members {
+		// A storage node without a session token is down.
 		if m.token == "" {
 			continue
 		}

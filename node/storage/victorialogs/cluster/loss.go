@@ -39,6 +39,7 @@ type history struct {
 // starts as suspect, because the first may have events.
 func (p *Pool) loadHistory() error {
 	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory counts as unused
+	// Second is set if this pool is the second of two full copies of the events.
 	if p.cfg.Second && len(entries) == 0 {
 		return p.Suspect()
 	}
@@ -98,6 +99,7 @@ func (p *Pool) readSuspicion() error {
 	return p.readSuspicionLocked()
 }
 
+// readSuspicionLocked reloads the suspect marker from disk, where another process may have written it.
 func (p *Pool) readSuspicionLocked() error {
 	token, err := os.ReadFile(filepath.Join(p.cfg.Dir, suspectFile))
 	switch {
@@ -288,6 +290,7 @@ func (p *Pool) pickForRefillLocked() (*member, error) {
 		}
 	}
 	for _, m := range p.members {
+		// An outbox directory is named after the ID of its storage node.
 		if m.outbox == nil || filepath.Base(m.outbox.dir) != p.history.RefillTo || m.status.Full {
 			continue
 		}

@@ -24,8 +24,8 @@ const (
 	recordHeaderBytes = 8 // length and CRC-32
 )
 
-// outbox holds the batches that one storage node may not have written to disk yet: those of the last Config.Hold, or of
-// that period before it failed.
+// outbox holds the batches that one storage node may not have written to disk yet: those of the last
+// Config.DurabilityDelay, or of that period before it failed.
 type outbox struct {
 	dir string
 
@@ -38,6 +38,7 @@ type outbox struct {
 	dirNeedsSync bool      // a file was created since the directory was last synced
 }
 
+// segment is one file of an outbox. It holds a sequence of records, each with a header and one batch.
 type segment struct {
 	path    string
 	ackedAt time.Time // when the storage node acknowledged all of it; zero until then

@@ -59,13 +59,13 @@ type Pool struct {
 	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
 	firstCheckDone chan struct{}      // closed after the first check
 	firstCheckOnce sync.Once
-	lackingMask    func() uint8 // see Copies.lackingMask
+	lackingMask    func() uint8 // returns a bit for each copy that may lack this node's events; set by NewCopies
 
 	mu      sync.Mutex
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
 
-	suspicion string // see Suspicion
+	suspicion string // non-empty while the pool may lack events; see Suspicion
 	history   history
 }
 
@@ -195,6 +195,7 @@ func (p *Pool) outboxAndSession(m *member) (*outbox, session) {
 	return m.outbox, session{m.address, m.token}
 }
 
+// markDown ends the session with a storage node and records err as the reason.
 func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -370,7 +371,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 // validID matches a Status.ID, which has the form of a result of rand.Text.
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
-// outboxFor returns the outbox of a storage node, unless it is listed twice or its events would be found twice.
+// outboxFor returns the outbox of the storage node with the given ID, creating it if necessary. It fails if the storage
+// node is listed twice or its events would be found twice.
 func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
 		return nil, errors.New("it is not a storage node")
@@ -397,6 +399,7 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
+	// The address now belongs to another data directory, so the old one's data is lost.
 	if m.outbox != nil {
 		if err := p.replaceOutboxLocked(m, dir); err != nil {
 			return nil, err
@@ -471,7 +474,7 @@ type Node struct {
 	Second     bool  // it belongs to the second copy
 	Err        error // nil while it is up
 	Size, Free uint64
-	// UntrustedTime is as in Status.
+	// UntrustedTime is the storage node's system time while its clock is not trusted. Otherwise it is zero.
 	UntrustedTime time.Time
 }
 

@@ -128,6 +128,7 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 // pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk.
 func (p *Pool) pickLocked() (best *member) {
 	for _, m := range p.members {
+		// A storage node has a session token only while it is up.
 		if m.token != "" && !m.status.Full && (best == nil || m.load < best.load) {
 			best = m
 		}
@@ -140,6 +141,7 @@ func (p *Pool) pickLocked() (best *member) {
 func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// Replacements for lost events go to the storage node that lost them; see Refilling.
 	if ctx.Value(refillKey{}) != nil {
 		if to, err := p.pickForRefillLocked(); to != nil || err != nil {
 			return to, err

@@ -132,6 +132,7 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 // resendChunkBytes is the amount of row data that is checked and resent at a time.
 const resendChunkBytes = 8 << 20
 
+// resendRows sends a storage node those rows that neither it nor any other storage node that is up already has.
 func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 	defer cancel()
