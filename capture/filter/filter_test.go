@@ -319,6 +319,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"tcp port", 8, "needs a value"},
 		{"tcp port 70000", 9, "no port"},
+		{"ether host a.bbbbbbb.cccc", 11, "no hardware address"},
 		{"host example.org", 5, "not looked up"},
 		{"host 10.1.2.3 tcp", 14, "join tests with and, or"},
 		{"(tcp", 4, "closing parenthesis"},

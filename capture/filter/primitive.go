@@ -242,7 +242,7 @@ func (v *value) parseProtocol(outerProto string) string {
 func (v *value) parseMAC() string {
 	text := v.text
 	parts := strings.FieldsFunc(text, func(r rune) bool { return r == ':' || r == '-' || r == '.' })
-	if len(parts) == 3 && len(text) == 14 {
+	if len(parts) == 3 && len(parts[0]) == 4 && len(parts[1]) == 4 && len(parts[2]) == 4 && len(text) == 14 {
 		parts = []string{parts[0][:2], parts[0][2:], parts[1][:2], parts[1][2:], parts[2][:2], parts[2][2:]}
 	}
 	if len(parts) != 6 {
