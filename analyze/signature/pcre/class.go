@@ -187,7 +187,7 @@ func isHex(c byte) bool {
 // posix parses [:name:]. ok is false if the text is not such a class, so that the bracket is a literal.
 func (p *parser) posix(s *byteSet) (ok bool, err error) {
 	end := strings.Index(p.text[p.at:], ":]")
-	if end < 0 {
+	if end < 2 { // in "[:]" one colon would both open and close the name
 		return false, nil
 	}
 	name := p.text[p.at+2 : p.at+end]
