@@ -40,13 +40,13 @@ const (
 // native is the byte order of ring headers: that of the machine.
 var native = binary.NativeEndian
 
-func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
+func openRing(ifc *net.Interface, o *LiveOptions) (_ *ring, err error) {
 	// With protocol 0, the socket receives nothing before bind.
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
-	r = &ring{fd: fd, index: ifc.Index, blockSize: o.BlockBytes, blocks: max(o.RingBytes/o.BlockBytes, 2)}
+	r := &ring{fd: fd, index: ifc.Index, blockSize: o.BlockBytes, blocks: max(o.RingBytes/o.BlockBytes, 2)}
 	defer func() {
 		if err != nil {
 			r.close()
