@@ -97,6 +97,11 @@ type secrets struct {
 	users       []*gosnmp.UsmSecurityParameters
 }
 
+// acceptsCommunity reports whether a version 1 or 2c trap may use the community. Any may if nothing is listed.
+func (s *secrets) acceptsCommunity(community string) bool {
+	return s.communities[community] || len(s.communities)+len(s.users) == 0
+}
+
 // readSecrets reads lines "community TEXT" and "user NAME [AUTHENTICATION PASSPHRASE [PRIVACY PASSPHRASE]]".
 func readSecrets(path string) (*secrets, error) {
 	s := &secrets{communities: map[string]bool{}}

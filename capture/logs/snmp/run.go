@@ -75,7 +75,7 @@ func (r *receiver) decode(datagram []byte) (p *gosnmp.SnmpPacket, err error) {
 		if len(r.secrets.users) == 0 {
 			return nil, errors.New("no user is configured for version 3")
 		}
-	} else if known := r.secrets.communities; len(known) > 0 && !known[p.Community] {
+	} else if !r.secrets.acceptsCommunity(p.Community) {
 		return nil, errors.New("the community is not known")
 	}
 	return p, nil

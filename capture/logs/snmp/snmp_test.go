@@ -161,3 +161,22 @@ func FuzzTrap(f *testing.F) {
 		fillTrap(&e, "x", p)
 	})
 }
+
+func TestCommunitiesAreRefusedWhereOnlyUsersAreListed(t *testing.T) {
+	trap := gosnmp.SnmpPacket{Version: gosnmp.Version2c, Community: "public", PDUType: gosnmp.SNMPv2Trap}
+	trap.Variables = []gosnmp.SnmpPDU{{Name: trapOID, Type: gosnmp.ObjectIdentifier, Value: genericTrapPrefix + "3"}}
+	datagram, err := trap.MarshalMsg()
+	if err != nil {
+		t.Fatal(err)
+	}
+	usersOnly := secretsFile(t, "user ops SHA256 authentic-phrase\n")
+	for path, wantAccepted := range map[string]bool{"": true, usersOnly: false} {
+		listed, err := readSecrets(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := newReceiver(listed).decode(datagram); (err == nil) != wantAccepted {
+			t.Errorf("secrets file %q: got the error %v, want accepted = %v", path, err, wantAccepted)
+		}
+	}
+}
