@@ -406,9 +406,10 @@ func storageKeys() []key[Config] {
 			ptr:  func(c *Config) any { return &c.Store.CopyWait },
 		},
 		{
-			path: "store.adopt",
-			doc:  "removed nodes whose logs this node takes over; set it on one node only",
-			ptr:  func(c *Config) any { return &c.Store.Adopt },
+			path:  "store.adopt",
+			doc:   "removed nodes whose logs this node takes over; set it on one node only",
+			ptr:   func(c *Config) any { return &c.Store.Adopt },
+			check: checkNode,
 		},
 		{
 			// This lists the kinds of personal data that are encrypted in the event store.
