@@ -52,7 +52,13 @@ type Fold struct {
 
 // NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
 func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
-	return &Fold{maxWindows: defaultMaxWindows, window: window, newID: id, emit: emit, windows: map[foldKey]*openWindow{}}
+	return &Fold{
+		maxWindows: defaultMaxWindows,
+		window:     window,
+		newID:      id,
+		emit:       emit,
+		windows:    map[foldKey]*openWindow{},
+	}
 }
 
 // Limit sets the maximum number of open windows; 0 selects the default.

@@ -149,7 +149,8 @@ func tryDecodeBase64(value string) string {
 // labels such as "password": "Password".
 func (pc *parsedCall) passwordMember() string {
 	for _, m := range pc.members {
-		if pc.vocabulary.Passwords.MatchEnd(m.words) && len(m.value) >= 6 && strings.ContainsAny(m.value, "0123456789") &&
+		if pc.vocabulary.Passwords.MatchEnd(m.words) && len(m.value) >= 6 &&
+			strings.ContainsAny(m.value, "0123456789") &&
 			!dataclass.LooksHashedOrEncrypted(m.value) &&
 			!strings.ContainsFunc(m.value, func(c rune) bool { return c <= ' ' || c > '~' }) {
 			return m.name

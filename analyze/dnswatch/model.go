@@ -69,8 +69,8 @@ func (m *Model) ScoreName(n Name) float64 {
 	return min(max(m.Score(x[:]), -scoreMax), scoreMax)
 }
 
-// FailedBatchThreshold returns the threshold for a batch of names that do not exist. Harmless names of that kind are typos, so
-// they look odder than the names with which BatchAbove was calibrated.
+// FailedBatchThreshold returns the threshold for a batch of names that do not exist. Harmless names of that kind are
+// typos, so they look odder than the names with which BatchAbove was calibrated.
 func (m *Model) FailedBatchThreshold() float64 { return (m.BatchAbove + m.NameAbove) / 2 }
 
 // Reasons lists the features that raise a name's score most, strongest first.

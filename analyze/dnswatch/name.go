@@ -61,8 +61,8 @@ func (n Name) Public() bool {
 	return !slices.Contains(nonPublicTLDs, strings.Trim(top, "0123456789"))
 }
 
-// IsScorable reports whether the spelling of the label is meaningful for scoring. It is not for a Chinese name in Punycode,
-// for example.
+// IsScorable reports whether the spelling of the label is meaningful for scoring. It is not for a Chinese name in
+// Punycode, for example.
 func (n Name) IsScorable() bool {
 	return n.Public() && n.Label != "" && len(n.Label) <= labelMax && !strings.HasPrefix(n.Label, "xn--") &&
 		strings.Trim(n.Label, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""

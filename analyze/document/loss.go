@@ -69,8 +69,8 @@ func (l *Losses) List() []Loss {
 	return list
 }
 
-// AddUnread counts the values below n that were not read. A subtree that is entirely unread is listed once. It records no
-// examples, because scanners write their passwords into their reports.
+// AddUnread counts the values below n that were not read. A subtree that is entirely unread is listed once. It records
+// no examples, because scanners write their passwords into their reports.
 func (l *Losses) AddUnread(n *Node) { l.unread(n, "") }
 
 func (l *Losses) unread(n *Node, path string) {

@@ -199,7 +199,11 @@ func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 		if active := known[text]; active != nil {
 			next.all = append(next.all, active)
 		} else if m, err := CompilePattern(text); err == nil {
-			next.all = append(next.all, &activePattern{text: text, matcher: m, partialMatches: map[string]*pattern.Trail{}})
+			next.all = append(next.all, &activePattern{
+				text:           text,
+				matcher:        m,
+				partialMatches: map[string]*pattern.Trail{},
+			})
 		}
 	}
 	return next, len(texts) - len(next.all)

@@ -91,7 +91,8 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		clear(ev.atomTriedOn)
 		ev.generation = 1
 	}
-	ev.atomResults, ev.atomTriedOn, ev.triggeredIn = grown(ev.atomResults, len(m.atoms)), grown(ev.atomTriedOn, len(m.atoms)),
+	ev.atomResults, ev.atomTriedOn, ev.triggeredIn = grown(ev.atomResults, len(m.atoms)),
+		grown(ev.atomTriedOn, len(m.atoms)),
 		grown(ev.triggeredIn, len(m.rules))
 	ev.heads = zeroed(ev.heads, len(m.slots))
 	ev.values = zeroed(ev.values, len(e.Fields()))

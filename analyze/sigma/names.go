@@ -219,7 +219,8 @@ func fieldNames(field string, o Origin) []string {
 		add(mapping.String())
 	}
 	for _, mapping := range fieldMappings {
-		if (mapping.product == "" || o.hasProduct(mapping.product)) && (mapping.category == "" || o.hasCategory(mapping.category)) &&
+		if (mapping.product == "" || o.hasProduct(mapping.product)) &&
+			(mapping.category == "" || o.hasCategory(mapping.category)) &&
 			(mapping.service == "" || o.hasService(mapping.service)) {
 			add(strings.Fields(mapping.names[field])...)
 		}

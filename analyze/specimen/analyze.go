@@ -135,7 +135,9 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 		return subtree{parts: []Part{part}}
 	}
 	// Sort the children by score and then by the number of parts that could not be read, highest first.
-	slices.SortStableFunc(inner, func(a, tree subtree) int { return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts) })
+	slices.SortStableFunc(inner, func(a, tree subtree) int {
+		return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts)
+	})
 	if len(inner) > 0 {
 		tree.traits = inner[0].traits
 		tree.score = inner[0].score

@@ -44,8 +44,8 @@ func parseFuzzy(text string) *tlsh.Tlsh {
 	return tlsh.New(bits.RotateLeft8(b[0], 4), bits.RotateLeft8(b[1], 4), b[2]>>4, b[2]&15, b[2], [32]byte(b[3:]))
 }
 
-// Distance returns the TLSH distance between two fuzzy hashes. It is 0 for equal files, and more than MaxSimilarDistance for
-// unrelated files or if a hash is missing.
+// Distance returns the TLSH distance between two fuzzy hashes. It is 0 for equal files, and more than
+// MaxSimilarDistance for unrelated files or if a hash is missing.
 func Distance(a, b string) int {
 	x, y := parseFuzzy(a), parseFuzzy(b)
 	if x == nil || y == nil {

@@ -252,7 +252,8 @@ func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 func (s *scanner) scanBinary(b string) {
 	if h, found := s.checker.CheckBinary(b); found {
 		s.recordHit(h, b)
-	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 { // Java reads class names in overlong UTF-8 too
+	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 {
+		// Java reads class names in overlong UTF-8 too
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
 	if i := strings.Index(b, "${jndi:"); i >= 0 {

@@ -3,8 +3,8 @@
 // The process has one Budget, and each worker that joins it gets an equal Share, so a worker's results never depend on
 // how much memory the others hold. Code that retains traffic bytes (streams, fragments, transactions, files, decoders)
 // records them in an Account. There is one for each flow, and one for each table that belongs to no flow. Account.Take
-// never fails, so no parser has to stop in the middle of a message. Between packets the worker calls EnforceLimit. If it
-// exceeds its share, accounts release memory until an eighth of the share is free again.
+// never fails, so no parser has to stop in the middle of a message. Between packets the worker calls EnforceLimit. If
+// it exceeds its share, accounts release memory until an eighth of the share is free again.
 //
 // # Eviction order
 //

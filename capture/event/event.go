@@ -277,7 +277,8 @@ func (e *Event) Remove(name Name) {
 	e.fields = kept
 }
 
-// RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It keeps TimeClaimed.
+// RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It
+// keeps TimeClaimed.
 func (e *Event) RemoveReservedFields() {
 	kept := e.fields[:0]
 	for i := range e.fields {

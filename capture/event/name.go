@@ -78,8 +78,8 @@ func (n Name) Secret() Secret {
 	return secrets[n]
 }
 
-// IsReserved reports whether name is reserved for Fengsui, that is, begins with "fengsui.". Such fields describe an event's
-// source and type.
+// IsReserved reports whether name is reserved for Fengsui, that is, begins with "fengsui.". Such fields describe an
+// event's source and type.
 func IsReserved(name string) bool {
 	const prefix = "fengsui."
 	return len(name) >= len(prefix) && name[:len(prefix)] == prefix

@@ -22,12 +22,14 @@ const dockerPartBytes = 16<<10 - 4
 
 // wrappers is the scratch state for unwrapping a line.
 type wrappers struct {
-	envelope            event.Event    // metadata from all wrappers removed so far
-	envelopeZone        *time.Location // zone assumed for the envelope's time; nil if it had its own
-	wrapped             bool           // the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields)
-	hasWrapperTime      bool           // a wrapper supplied a time
-	isSubmittedDocument bool           // the input received the outermost JSON document as an event, not as a line of text
-	isWindowsEvent      bool           // the line is a Windows event in JSON
+	envelope     event.Event    // metadata from all wrappers removed so far
+	envelopeZone *time.Location // zone assumed for the envelope's time; nil if it had its own
+	// the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields)
+	wrapped        bool
+	hasWrapperTime bool // a wrapper supplied a time
+	// the input received the outermost JSON document as an event, not as a line of text
+	isSubmittedDocument bool
+	isWindowsEvent      bool // the line is a Windows event in JSON
 
 	parser  fastjson.Parser
 	object  event.Reader

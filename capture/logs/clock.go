@@ -33,8 +33,8 @@ type offsetTracker struct {
 	last   time.Time
 }
 
-// RecordTimestamp records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it had its
-// own.
+// RecordTimestamp records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it
+// had its own.
 func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 	c, skew := &s.clock, at.Sub(now)
 	hours := 0

@@ -110,8 +110,14 @@ type SenderStatus struct {
 // Status reads the counters.
 func (s *Sender) Status() SenderStatus {
 	out := SenderStatus{
-		Input: s.Input, Kind: s.Kind, Name: s.Name,
-		Lines: s.lines.Load(), Bytes: s.bytes.Load(), Shed: s.shed.Load(), Cut: s.truncated.Load(), Unread: s.unmatched.Load(),
+		Input:  s.Input,
+		Kind:   s.Kind,
+		Name:   s.Name,
+		Lines:  s.lines.Load(),
+		Bytes:  s.bytes.Load(),
+		Shed:   s.shed.Load(),
+		Cut:    s.truncated.Load(),
+		Unread: s.unmatched.Load(),
 	}
 	out.Clock = s.ClockOffset(time.Now())
 	if n := s.lastSent.Load(); n != 0 {
@@ -161,7 +167,13 @@ func (s *Sender) Evict() SenderStatus {
 	for _, c := range []struct {
 		counter *atomic.Uint64
 		was     uint64
-	}{{&s.lines, out.Lines}, {&s.bytes, out.Bytes}, {&s.shed, out.Shed}, {&s.truncated, out.Cut}, {&s.unmatched, out.Unread}} {
+	}{
+		{&s.lines, out.Lines},
+		{&s.bytes, out.Bytes},
+		{&s.shed, out.Shed},
+		{&s.truncated, out.Cut},
+		{&s.unmatched, out.Unread},
+	} {
 		c.counter.Add(-c.was)
 	}
 	s.lastSent.Store(0)

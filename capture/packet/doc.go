@@ -30,9 +30,9 @@
 // fragment starts before it and ends after it. These are the policies of Windows for IPv4 and of BSD for IPv6, which
 // are Suricata's defaults.
 //
-// Fragments that will not reach the host (see [ExpiresInTransit] and [Packet.DroppedByHosts]) lose to all others. A packet that is complete
-// only with such fragments is returned once, marked Dubious, and again when deliverable fragments cover all of it.
-// Every overlap sets an event on the reassembled packet.
+// Fragments that will not reach the host (see [ExpiresInTransit] and [Packet.DroppedByHosts]) lose to all others. A
+// packet that is complete only with such fragments is returned once, marked Dubious, and again when deliverable
+// fragments cover all of it. Every overlap sets an event on the reassembled packet.
 //
 // # Cost
 //

@@ -6,8 +6,8 @@ const (
 	lowTTL, maxTTLVariation = 8, 16
 )
 
-// ExpiresInTransit reports whether a packet seen at the tap with this TTL will expire before it reaches the host, given the usual
-// TTL of its sender's packets.
+// ExpiresInTransit reports whether a packet seen at the tap with this TTL will expire before it reaches the host, given
+// the usual TTL of its sender's packets.
 func ExpiresInTransit(ttl, usual uint8) bool {
 	return ttl < lowTTL && usual > ttl && usual-ttl > maxTTLVariation
 }

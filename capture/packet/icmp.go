@@ -121,7 +121,8 @@ func (p *Packet) checkICMPv6Type(icmpType, code uint8) {
 	case icmpType == 1:
 		codeMax = 8
 	// Packet too big, echo, MLD and neighbor discovery messages allow only code 0, so codeMax stays 0.
-	case icmpType == 2 || icmpType == 128 || icmpType == 129 || icmpType >= 130 && icmpType <= 137 || icmpType == 141 || icmpType == 142 || icmpType == 143:
+	case icmpType == 2 || icmpType == 128 || icmpType == 129 || icmpType >= 130 && icmpType <= 137 || icmpType == 141 ||
+		icmpType == 142 || icmpType == 143:
 	case icmpType == 3:
 		codeMax = 1
 	case icmpType == 4:

@@ -167,7 +167,9 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		if len(b) >= 8 {
 			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
-	case EtherTypeMACsec: // The payload is readable unless the encrypted or changed flag (0x0c) is set. The tag has 6 bytes, and 8 more if flag 0x20 announces a channel identifier.
+	case EtherTypeMACsec:
+		// The payload is readable unless the encrypted or changed flag (0x0c) is set. The tag has 6 bytes, and 8 more
+		// if flag 0x20 announces a channel identifier.
 		if len(b) >= 16 && b[0]&0x0c == 0 {
 			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
 		}
@@ -181,7 +183,8 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		}
 		return p.decodeEthernet(b[16:])
 	}
-	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" { // A value of at most 1500 is an 802.3 length, here followed by a SNAP header (RFC 1042).
+	// A value of at most 1500 is an 802.3 length, here followed by a SNAP header (RFC 1042).
+	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" {
 		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
 	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
@@ -288,7 +291,8 @@ func (p *Packet) decodeNull(b []byte) Event {
 	case 2:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b[4:])
-	case 10, 24, 28, 30: // AF_INET6 differs by system: Linux, NetBSD and OpenBSD, FreeBSD, Darwin. AF_INET is 2 on all of them.
+	case 10, 24, 28, 30:
+		// AF_INET6 differs by system: Linux, NetBSD and OpenBSD, FreeBSD, Darwin. AF_INET is 2 on all of them.
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b[4:])
 	}

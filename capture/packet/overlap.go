@@ -9,8 +9,8 @@ type fragPart struct {
 }
 
 // mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
-// to reach the host (see ExpiresInTransit) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows for IPv4, as
-// described in the package comment.
+// to reach the host (see ExpiresInTransit) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows
+// for IPv4, as described in the package comment.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
 	for first > 0 && t.parts[first-1].start+t.longestPart > start {

@@ -177,7 +177,9 @@ func (p *Packet) decodeTeredo(inner *Packet) bool {
 	if n := int(binary.BigEndian.Uint16(b[4:])); n+40 != len(b) {
 		return false
 	}
-	switch Proto(b[6]) { // Accept only known next headers. The numbers are hop-by-hop (0), routing (43), fragment (44), none (59) and destination options (60).
+	// Accept only known next headers. The numbers are hop-by-hop (0), routing (43), fragment (44), none (59) and
+	// destination options (60).
+	switch Proto(b[6]) {
 	case 0, ProtoTCP, ProtoUDP, 43, 44, ProtoESP, ProtoAH, ProtoICMPv6, 59, 60:
 	default:
 		return false

@@ -114,8 +114,8 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	return true
 }
 
-// MarkMessageEnd marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no look-back into
-// it.
+// MarkMessageEnd marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no
+// look-back into it.
 func (s *Session) MarkMessageEnd(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.

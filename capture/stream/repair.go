@@ -14,8 +14,8 @@ type Repairs struct {
 // Unconfirmed reports whether the session is guessed from the packets of only one side.
 func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
 
-// StartsMidstream reports whether p would start a guessed session in mid-stream. Segments without data do not, because scans
-// and late acknowledgements are not sessions.
+// StartsMidstream reports whether p would start a guessed session in mid-stream. Segments without data do not, because
+// scans and late acknowledgements are not sessions.
 func (a *Assembler) StartsMidstream(s *Session, p *packet.Packet) bool {
 	return s.State == StateNone && a.cfg.Repairs.Midstream && !a.cfg.Midstream && len(p.Payload) > 0 &&
 		p.TCP.Flags&(packet.SYN|packet.RST|packet.ACK) == packet.ACK

@@ -31,10 +31,11 @@ type Link struct {
 	conns        map[net.Conn]bool
 	opened       int
 	serveResults []error
-	up           int64 // up and down are the bytes that a new stream may carry in each direction; negative means no limit
-	down         int64
-	bytesUp      atomic.Int64
-	bytesDown    atomic.Int64
+	// up and down are the bytes that a new stream may carry in each direction; negative means no limit
+	up        int64
+	down      int64
+	bytesUp   atomic.Int64
+	bytesDown atomic.Int64
 }
 
 // NewLink returns a link whose streams are handled by serve.

@@ -108,7 +108,13 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 	}
 	for more := true; more; {
 		n := min(len(have), wire.HelloVersionsMax)
-		h := &wire.IssueHello{Version: wire.Version, Have: have[:n], Log: logID[:], Last: lastChange, Blobs: s.cfg.Blobs != nil}
+		h := &wire.IssueHello{
+			Version: wire.Version,
+			Have:    have[:n],
+			Log:     logID[:],
+			Last:    lastChange,
+			Blobs:   s.cfg.Blobs != nil,
+		}
 		have = have[n:]
 		more = len(have) > 0
 		h.More = more

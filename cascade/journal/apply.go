@@ -114,8 +114,8 @@ func (f *Formed) Encode() []byte {
 	return append(appendOutline(b, &f.Outline), f.Sealed...)
 }
 
-// EncodeEmptyBatch returns an encoded batch without records. It consumes the number of a lost batch, and records a gap in place of
-// the lost records.
+// EncodeEmptyBatch returns an encoded batch without records. It consumes the number of a lost batch, and records a gap
+// in place of the lost records.
 func EncodeEmptyBatch(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
 	f := Formed{Origin: origin, Class: class, Process: process, Number: number, Outline: Outline{Size: int(lost)}}
 	return f.Encode()

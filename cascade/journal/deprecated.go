@@ -1,10 +1,11 @@
 package journal
 
 import (
+	"time"
+
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"go.etcd.io/bbolt"
-	"time"
 )
 
 // LaneEnds is the earlier name of [StreamEnds].

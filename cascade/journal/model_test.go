@@ -14,10 +14,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The model plays the tree with the functions the ledger uses (Take, DeliveryStateOf, Next, Genesis) and nothing else: sites are
-// values, lines are lists of messages. Counties are copied, restored, burnt, replaced and moved to another city; a city
-// is restored from a backup; messages are late, repeated, reordered and lost; sites give up records and leave gaps.
-// Whatever happens, in the end every record of every living county is at the province once, or in a gap.
+// The model plays the tree with the functions the ledger uses (Take, DeliveryStateOf, Next, Genesis) and nothing else:
+// sites are values, lines are lists of messages. Counties are copied, restored, burnt, replaced and moved to another
+// city; a city is restored from a backup; messages are late, repeated, reordered and lost; sites give up records and
+// leave gaps. Whatever happens, in the end every record of every living county is at the province once, or in a gap.
 
 // modelLane names a lane; the class is always the same.
 type modelLane struct {

@@ -10,8 +10,8 @@ import (
 )
 
 // Note is a record that a site's ledger writes itself while it applies a command, so every node writes the same bytes.
-// The record has the command's time. Its first part is What, the event itself. Its second part, tagged TagParties, is the
-// command's description of the requester, encrypted by the proposing node.
+// The record has the command's time. Its first part is What, the event itself. Its second part, tagged TagParties, is
+// the command's description of the requester, encrypted by the proposing node.
 type Note struct {
 	Origin identity.Site
 	Class  wire.Class

@@ -200,7 +200,8 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 		return fmt.Errorf("vouch: %w", err)
 	}
 	for _, signed := range list { // check all statements before writing any
-		if signed.Kind == StatementGrant && s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
+		if signed.Kind == StatementGrant &&
+			s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
 			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {
 				return err
 			}

@@ -136,7 +136,12 @@ func TestBudgets(t *testing.T) {
 	p := newProducer(t, 1)
 	grant := func(by, origin identity.Site, epoch uint32) error {
 		s := &Signed{
-			Statement: Statement{Kind: StatementGrant, By: by, Lane: Stream{Origin: origin, Epoch: epoch}, Head: Hash{1}},
+			Statement: Statement{
+				Kind: StatementGrant,
+				By:   by,
+				Lane: Stream{Origin: origin, Epoch: epoch},
+				Head: Hash{1},
+			},
 		}
 		return fsmtest.Apply(t, f, p.command(KindAttest, AttestBody(s)))[0].Err
 	}

@@ -109,11 +109,25 @@ func export(t testing.TB, withhold bool) []byte {
 		},
 		{
 			county,
-			journal.Statement{Kind: journal.StatementHead, By: "440106", Lane: lane, Seq: first - 1, Head: head, At: now},
+			journal.Statement{
+				Kind: journal.StatementHead,
+				By:   "440106",
+				Lane: lane,
+				Seq:  first - 1,
+				Head: head,
+				At:   now,
+			},
 		},
 		{
 			province,
-			journal.Statement{Kind: journal.StatementReceipt, By: "440000", Lane: lane, Seq: first - 1, Head: head, At: now},
+			journal.Statement{
+				Kind: journal.StatementReceipt,
+				By:   "440000",
+				Lane: lane,
+				Seq:  first - 1,
+				Head: head,
+				At:   now,
+			},
 		},
 	} {
 		one, err := s.Sign(s.by)

@@ -118,7 +118,9 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 		return b
 	}
 	threshold := kthCount(a.Figures.Values, k)
-	if a.Figures.Rest >= max(threshold, 1) { // A value that no site reported could be in the top k. It would then have at least an even share of the threshold at some site, so ask for all such values.
+	// A value that no site reported could be in the top k. It would then have at least an even share of the threshold
+	// at some site, so ask for all such values.
+	if a.Figures.Rest >= max(threshold, 1) {
 		if b := requery(&wire.Figure{
 			Field: q.Figure.Field,
 			Top:   q.Figure.Top,

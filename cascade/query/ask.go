@@ -56,7 +56,8 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	for _, subtree := range subtrees {
 		wg.Go(func() {
-			m.add(h.askChild(ctx, queryForSubtree(template, m.only, subtree, len(subtrees)), subtree.child), subtree.sites, subtree.child)
+			m.add(h.askChild(ctx, queryForSubtree(template, m.only, subtree, len(subtrees)), subtree.child),
+				subtree.sites, subtree.child)
 		})
 	}
 	wg.Wait()

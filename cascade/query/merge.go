@@ -149,7 +149,8 @@ func NewestFirst(a, b *wire.Row) int {
 // unused shares go to the others. A source with many rows, or with timestamps in the future, therefore cannot displace
 // the other sources.
 func (m *merger) selectRows() []*wire.Row {
-	if isPaged(m.q.GetStore()) || m.matchesFromCopies != nil && !m.q.GetSubtree() { // the alerts of a single site are paged too
+	// the alerts of a single site are paged too
+	if isPaged(m.q.GetStore()) || m.matchesFromCopies != nil && !m.q.GetSubtree() {
 		return m.newestRows()
 	}
 	p := newPartialResult(m.q)

@@ -12,12 +12,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrTruncated, wrapped in a Searcher's error, means that the search stopped early. The rows and counts so far still go into
-// the answer, marked as partial.
+// ErrTruncated, wrapped in a Searcher's error, means that the search stopped early. The rows and counts so far still go
+// into the answer, marked as partial.
 var ErrTruncated = errors.New("search ended before it had seen everything")
 
-// ErrBehind is like ErrTruncated, for a site that has accepted events which cannot be searched yet. The error's text is shown
-// to the requester.
+// ErrBehind is like ErrTruncated, for a site that has accepted events which cannot be searched yet. The error's text is
+// shown to the requester.
 var ErrBehind = errors.New("its store is not accepting writes now")
 
 // StoreNodes is the store name for queries about the nodes themselves. Every live node is queried, wherever its events

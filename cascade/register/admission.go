@@ -32,13 +32,19 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 		return nil, certRequest, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
 	case req.Purpose == wire.PurposeSite &&
 		(certRequest.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
-		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", certRequest.Site, certRequest.Node,
+		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s",
+			certRequest.Site, certRequest.Node,
 			s.cfg.Site)
 	case req.Purpose == wire.PurposeNode && (certRequest.Node == "" || certRequest.Site != s.cfg.Site):
-		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", certRequest.Site, certRequest.Node, s.cfg.Site)
+		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", certRequest.Site,
+			certRequest.Node, s.cfg.Site)
 	}
 	return &wire.CommandClaim{
-		Request: req, Key: fingerprint(certRequest.Key), ChannelKey: fingerprint(peer.Key), Site: string(certRequest.Site), Node: certRequest.Node,
+		Request:    req,
+		Key:        fingerprint(certRequest.Key),
+		ChannelKey: fingerprint(peer.Key),
+		Site:       string(certRequest.Site),
+		Node:       certRequest.Node,
 	}, certRequest, nil
 }
 

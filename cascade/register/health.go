@@ -110,7 +110,9 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	c := wire.NewConn(conn)
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
 	if err := c.Write(&wire.RegisterUp{
-		Body: &wire.RegisterUp_Heartbeat{Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: summary}},
+		Body: &wire.RegisterUp_Heartbeat{
+			Heartbeat: &wire.Heartbeat{Version: wire.Version, Number: 1, Summary: summary},
+		},
 	}); err != nil {
 		return err
 	}

@@ -45,7 +45,8 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, wire.Refuse(wire.CodeMalformed, "renew.request: %w", err)
 	}
 	if certRequest.Site != peer.Site || certRequest.Node != "" {
-		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, certRequest.Site, certRequest.Node)
+		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, certRequest.Site,
+			certRequest.Node)
 	}
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
 	switch {
@@ -123,7 +124,8 @@ func (s *Server) certifyMovedSite(
 	}
 	// The peer's certificate must be current, and the request must be for a site that is below the peer in the topology
 	// document but not by its code.
-	if peer.Lapsed || certRequest.Node != "" || peer.Site.Contains(certRequest.Site) || !s.cfg.Tree.Above(peer.Site, certRequest.Site) {
+	if peer.Lapsed || certRequest.Node != "" || peer.Site.Contains(certRequest.Site) ||
+		!s.cfg.Tree.Above(peer.Site, certRequest.Site) {
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
 			peer, certRequest.Site)
 	}

@@ -97,7 +97,8 @@ func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*
 // fitSummary returns sum, or a copy trimmed to the size that a parent accepts. A site must come after its parent in
 // sum.
 func fitSummary(summary *wire.Summary) *wire.Summary {
-	if len(summary.GetSites()) < 2 || len(summary.Sites) <= wire.SummarySitesMax && proto.Size(summary) <= wire.SummaryBytesMax {
+	if len(summary.GetSites()) < 2 ||
+		len(summary.Sites) <= wire.SummarySitesMax && proto.Size(summary) <= wire.SummaryBytesMax {
 		return summary
 	}
 	summary = proto.CloneOf(summary)

@@ -183,7 +183,8 @@ func checkSite(s string) error {
 }
 
 func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outcome, error) {
-	if len(invite.GetId()) != wire.IDBytes || len(invite.GetVerifier()) != wire.DigestBytes || invite.GetPurpose() == 0 {
+	if len(invite.GetId()) != wire.IDBytes || len(invite.GetVerifier()) != wire.DigestBytes ||
+		invite.GetPurpose() == 0 {
 		return nil, fmt.Errorf("invite: id of %d bytes, verifier of %d bytes, purpose %d", len(invite.GetId()),
 			len(invite.GetVerifier()), invite.GetPurpose())
 	}

@@ -58,7 +58,8 @@ type ClientStats struct {
 	Failures  uint64 // sessions that ended with an error
 	Refused   uint64 // times the parent refused a stream; it is retried after a minute
 	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
-	Lives     uint64 // times another copy of this site was found writing under its name, so that a new epoch was started
+	// times another copy of this site was found writing under its name, so that a new epoch was started
+	Lives uint64
 }
 
 // Client uploads this site's journal, both its own and relayed streams, to the parent. It uses one session per class

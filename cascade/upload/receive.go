@@ -105,7 +105,8 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
 	}
-	if regressed || info.Ends.HasOverlap() { // if branches overlap, sequence numbers do not show which one was delivered
+	// if branches overlap, sequence numbers do not show which one was delivered
+	if regressed || info.Ends.HasOverlap() {
 		stream.delivered = nil
 		// Examine the whole journal again, from its first position.
 		stream.skip(1)

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// checkLinkDown ends the soak test by taking the capture link down. It checks that status, health and alerts report this,
-// and that they recover when the link is back.
+// checkLinkDown ends the soak test by taking the capture link down. It checks that status, health and alerts report
+// this, and that they recover when the link is back.
 func (n *node) checkLinkDown(ctx context.Context) error {
 	state := func(want string) func() bool {
 		return func() bool {

@@ -10,7 +10,12 @@ import (
 
 // TestCheatsAreFound: a chain gets figures only when every record came once, and none through the cut.
 func TestCheatsAreFound(t *testing.T) {
-	for want, copies := range map[string]int{"": 1, "arrived twice": 2, "deadline exceeded": 0, "while the link was cut": -1} {
+	for want, copies := range map[string]int{
+		"":                       1,
+		"arrived twice":          2,
+		"deadline exceeded":      0,
+		"while the link was cut": -1,
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			var s Stopwatch
 			var held [][]byte

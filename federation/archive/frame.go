@@ -6,8 +6,8 @@ import "github.com/klauspost/compress/zstd"
 // compress much better together.
 const FrameBytesMin = blockBytes / 4
 
-// AcceptsFrame reports whether AddFrame would accept a zstd frame. The caller must know that the frame decompresses to size
-// bytes.
+// AcceptsFrame reports whether AddFrame would accept a zstd frame. The caller must know that the frame decompresses to
+// size bytes.
 func (b *Build) AcceptsFrame(frame []byte, size int) bool {
 	return !b.run.Plain && size >= FrameBytesMin && len(frame) < size && isOneFrame(frame, size)
 }

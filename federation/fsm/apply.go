@@ -65,15 +65,17 @@ type change struct{ table, topic string }
 
 // batch is the outcome of applying consecutive log entries in one transaction.
 type batch struct {
-	responses    []any           // one per log: []ledger.Result, or an error for an entry that was not applied
-	changed      map[change]bool // tables and topics changed by accepted commands
-	commands     int             // commands dispatched to tables, including follow-ups (commands that tables queue)
-	refused      int             // refused commands from the log
-	skipped      int             // unknown commands that were allowed to be skipped
-	unaudited    int             // commands whose audit record could not be written
-	panics       []string        // table panics, each with its value, table and stack
-	endsWithMark bool            // endsWithMark means that the last entry had a KindMark command, which asks for a view of the state at exactly that entry so that replicas can be compared. Later entries need another transaction.
-	at           position        // position after the last entry
+	responses []any           // one per log: []ledger.Result, or an error for an entry that was not applied
+	changed   map[change]bool // tables and topics changed by accepted commands
+	commands  int             // commands dispatched to tables, including follow-ups (commands that tables queue)
+	refused   int             // refused commands from the log
+	skipped   int             // unknown commands that were allowed to be skipped
+	unaudited int             // commands whose audit record could not be written
+	panics    []string        // table panics, each with its value, table and stack
+	// endsWithMark means that the last entry had a KindMark command, which asks for a view of the state at exactly that
+	// entry so that replicas can be compared. Later entries need another transaction.
+	endsWithMark bool
+	at           position // position after the last entry
 }
 
 // commandPos locates a command by its log index and its offset within the entry.

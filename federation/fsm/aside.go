@@ -119,8 +119,8 @@ func (f *FSM) countIgnoredCheckpoint(s *store) {
 	}
 }
 
-// SetAsideReason returns the reason why the state file was set aside as unusable when it was last opened, or nil if it was
-// usable.
+// SetAsideReason returns the reason why the state file was set aside as unusable when it was last opened, or nil if it
+// was usable.
 func (f *FSM) SetAsideReason() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

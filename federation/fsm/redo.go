@@ -22,11 +22,12 @@ type redoLog struct {
 	db    *bbolt.DB
 	state *os.File // the file that db has open
 
-	file             *os.File  // nil until the first small transaction
-	checkpoint       *bbolt.Tx // read transaction that keeps its pages from being reused; nil while bbolt flushes every commit
-	lastRecordOffset int64     // offset of the newest record
-	end              int64     // offset for the next record
-	seed             uint32    // the header's checksum, which seeds the records' checksums
+	file *os.File // nil until the first small transaction
+	// read transaction that keeps its pages from being reused; nil while bbolt flushes every commit
+	checkpoint       *bbolt.Tx
+	lastRecordOffset int64  // offset of the newest record
+	end              int64  // offset for the next record
+	seed             uint32 // the header's checksum, which seeds the records' checksums
 
 	// These are reused to avoid allocations.
 	metas  metaPages

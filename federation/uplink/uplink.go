@@ -247,8 +247,8 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 			p := u.cfg.Parent()
 			if conn.Usable() {
 				lastUsable = time.Now()
-				// Leave an unusable connection at once if there is another address to try, and otherwise after the grace
-				// period.
+				// Leave an unusable connection at once if there is another address to try, and otherwise after the
+				// grace period.
 			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
 				u.mu.Lock()
 				u.avoid = target.Addr

@@ -289,7 +289,8 @@ type Policy struct {
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
 	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or the one that it interrupted
-	Hold      *PolicyAct  `json:"hold,omitempty"`    // set if the answering site stays on one version instead of applying newer ones
+	// set if the answering site stays on one version instead of applying newer ones
+	Hold *PolicyAct `json:"hold,omitempty"`
 
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
 	// Account reports how the files were imported.

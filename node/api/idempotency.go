@@ -38,7 +38,8 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
 	case len(key) > keyBytesMax:
-		Refuse(w, Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
+		Refuse(w,
+			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
 		return
 	}
 	// Scope the key to the session, so that one caller cannot obtain another's response.
@@ -191,7 +192,8 @@ func describeHeaders(o *huma.Operation) {
 	}
 	switch {
 	case acceptsIdempotencyKey(o):
-		header(HeaderIdempotencyKey, "random, and the same when the request is sent again: it then has no second effect")
+		header(HeaderIdempotencyKey,
+			"random, and the same when the request is sent again: it then has no second effect")
 	case o.Method == http.MethodGet && respondsWithJSON(o):
 		header("If-None-Match", "the ETag of an earlier answer")
 		o.Responses["304"] = &huma.Response{Description: "The answer is still the one with that ETag"}

@@ -248,7 +248,8 @@ func requestRoutes(router *Router) {
 
 // canSeeRequest reports whether the caller is an approver, an auditor or the requester.
 func canSeeRequest(caller *Caller, r approval.Request) bool {
-	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) || caller.Session.Account.Number == r.Requester
+	return caller.HasRight(user.RightRoles) || caller.HasRight(user.RightAudit) ||
+		caller.Session.Account.Number == r.Requester
 }
 
 func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {

@@ -250,7 +250,8 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	case errors.Is(err, idempotency.ErrDone):
 		return Problemf(CodeDone, "check the current state", "%v", idempotency.ErrDone)
 	case errors.Is(err, idempotency.ErrOutcomeUnknown):
-		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderIdempotencyKey, "%v",
+		return Problemf(CodeNoQuorum,
+			"it may have been done: look, or send it again with the same "+HeaderIdempotencyKey, "%v",
 			idempotency.ErrOutcomeUnknown)
 	case errors.As(err, &readOnly), errors.Is(err, cluster.ErrNoLeader), errors.Is(err, cluster.ErrClosed):
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", err)

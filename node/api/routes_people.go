@@ -230,7 +230,8 @@ func selfRoutes(r *Router) {
 		OwnAccount:      true,
 		Summary:         "Bind a second factor with its first code",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
-		codes, err := users.BindFactor(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
+		codes, err := users.BindFactor(ctx, CallerOf(ctx).Session,
+			user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
 			in.Body.Name, in.Body.Code)
 		if codes == nil {
 			codes = []string{}
@@ -327,7 +328,8 @@ func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
 		Number: a.Number, Name: a.Name, FullName: a.FullName, Unit: a.Unit,
-		Roles: a.Roles, Rights: []user.Right{}, Todo: session.Todo, Locked: session.Locked, IdleMinutes: rules.IdleMinutes,
+		Roles: a.Roles, Rights: []user.Right{},
+		Todo: session.Todo, Locked: session.Locked, IdleMinutes: rules.IdleMinutes,
 		Until: session.Until, Factors: factorsOf(a), RecoveryCodesLeft: a.Recovery, LastLogin: a.Seen,
 		LastLoginFrom: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: session.ByLink() && a.Fresh, Rules: rules,
 	}

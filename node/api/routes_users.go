@@ -301,7 +301,13 @@ func accessRoutes(r *Router) {
 
 // buildUserChange merges the requested changes with the account's unchanged profile fields.
 func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Change, error) {
-	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, DisabledReason: u.DisabledReason}
+	c := user.Change{
+		IfRevision:     u.Revision,
+		Roles:          u.Roles,
+		Groups:         u.Groups,
+		Until:          u.Until,
+		DisabledReason: u.DisabledReason,
+	}
 	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}

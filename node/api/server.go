@@ -141,7 +141,8 @@ func (s *Server) withReadTimeout(w http.ResponseWriter, body io.ReadCloser) io.R
 	if body == http.NoBody {
 		return body
 	}
-	_ = controller.SetReadDeadline(time.Now().Add(s.cfg.IOTimeout)) // not a connection (a test's recorder): nothing to limit
+	// not a connection (a test's recorder): nothing to limit
+	_ = controller.SetReadDeadline(time.Now().Add(s.cfg.IOTimeout))
 	return timedBody{body, controller}
 }
 

@@ -58,7 +58,8 @@ func alertsLine(e command.Env, s api.Status) string {
 	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
 		disk = e.T("on disk")
 	}
-	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Aggregated, p.Committed,
+	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Aggregated,
+		p.Committed,
 		p.Queued, p.Spooled, disk, p.Shed)
 }
 

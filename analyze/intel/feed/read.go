@@ -105,7 +105,8 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		c.CountSkipped() // the file's losses name the cause
 	}
 	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)
-	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(), c.Skipped() > skippedBefore
+	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(),
+		c.Skipped() > skippedBefore
 	return reading, c.Err()
 }
 

@@ -51,7 +51,8 @@ func Fields() []table.Field {
 }
 
 func matchesHeading(heading, names string) bool {
-	return document.NameMatches(heading, names) || !isASCII(heading) && document.NameMatches(document.Heading(heading), names)
+	return document.NameMatches(heading, names) ||
+		!isASCII(heading) && document.NameMatches(document.Heading(heading), names)
 }
 
 func hasHeading(h document.Header, names string) bool {

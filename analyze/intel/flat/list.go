@@ -35,7 +35,8 @@ func TooLong(text []byte) bool {
 		line = bytes.Trim(line, " \t\r\n,")
 		switch {
 		case len(line) == 0 || isComment(line[0]):
-		case rows == 0 && preambleLines < preambleMax && !labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
+		case rows == 0 && preambleLines < preambleMax &&
+			!labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			preambleLines++
 		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
 			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))

@@ -75,7 +75,8 @@ var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误�
 
 func (r *phraseReader) readWord(text string) {
 	// A bare number after host:port is a further port of that host.
-	if r.accepting && r.afterSeparator && r.bracketDepth == 0 && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
+	if r.accepting && r.afterSeparator && r.bracketDepth == 0 && isNumber(text) &&
+		strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
 	valueLabel := r.labels.of(r.labelWords)
@@ -130,7 +131,8 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	// Accept the value if its label names the attacker, or names a kind outside a list of victims. Also accept a first
 	// value that has no words before it or a label with a kind, and one that continues an accepted list.
 	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
-		isFirst && (r.labelWords == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""), r.accepting && continuesList:
+		isFirst && (r.labelWords == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""),
+		r.accepting && continuesList:
 		r.accepting = true
 		r.rejected = nil
 	// A value that continues a rejected list goes to the same list.

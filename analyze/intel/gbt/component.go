@@ -35,7 +35,8 @@ var components = []component{
 
 func componentNamed(name string) *component {
 	for i, c := range components {
-		if document.NameMatches(name, c.name) || document.NameMatches(name, c.list) || document.NameMatches(name, c.aliases) {
+		if document.NameMatches(name, c.name) || document.NameMatches(name, c.list) ||
+			document.NameMatches(name, c.aliases) {
 			return &components[i]
 		}
 	}

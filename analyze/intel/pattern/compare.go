@@ -76,7 +76,8 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 	raw := []byte(l.Text)
 	switch l.Kind {
 	case Int, Float:
-		return parsingComparator(l.Text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) }, cmp.Compare)
+		return parsingComparator(l.Text, func(s string) (float64, error) { return strconv.ParseFloat(s, 64) },
+			cmp.Compare)
 	case Time:
 		return parsingComparator(l.Text, parseTime, time.Time.Compare)
 	case Hex:
@@ -96,7 +97,9 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 
 // parsingComparator returns a function that parses a value and compares it with literal. Its result is incomparable if
 // either does not parse.
-func parsingComparator[T any](literal string, parse func(string) (T, error), compare func(a, b T) int) func(string) int {
+func parsingComparator[T any](
+	literal string, parse func(string) (T, error), compare func(a, b T) int,
+) func(string) int {
 	want, literalErr := parse(literal)
 	return func(v string) int {
 		got, err := parse(v)

@@ -170,7 +170,9 @@ func (c *compiler) observations(e Expr) binder {
 	bit := Fits(1) << len(c.brackets)
 	c.brackets = append(c.brackets, c.comparisons(observation.Of))
 	return func(t *Trail, unused set, then func(set) bool) bool {
-		for candidates := t.filter(unused, func(s sighting) bool { return s.fits&bit != 0 }); candidates != 0; candidates &= candidates - 1 {
+		for candidates := t.filter(unused, func(s sighting) bool {
+			return s.fits&bit != 0
+		}); candidates != 0; candidates &= candidates - 1 {
 			if then(candidates & -candidates) {
 				return true
 			}

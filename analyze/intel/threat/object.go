@@ -125,7 +125,8 @@ func Relate(seed, source, relationshipType, target string) Object {
 	o := New("relationship", cmp.Or(seed, source+relationshipType+target))
 	o["source_ref"] = source
 	o["target_ref"] = target
-	o["relationship_type"] = cmp.Or(strings.Join(words.FindAllString(strings.ToLower(relationshipType), -1), "-"), "related-to")
+	o["relationship_type"] = cmp.Or(strings.Join(words.FindAllString(strings.ToLower(relationshipType), -1), "-"),
+		"related-to")
 	return o
 }
 

@@ -89,7 +89,9 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 	}
 	names := endpointPaths[c.Path]
 	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
-	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.NameMatches(path, k.path) }); i >= 0 {
+	if i := slices.IndexFunc(kinds, func(k kind) bool {
+		return k.path != "" && document.NameMatches(path, k.path)
+	}); i >= 0 {
 		names = []string{kinds[i].name}
 		exact = true
 	}

@@ -219,7 +219,8 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 // findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
 // a chain that reached it.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
-	begins := make([]int, w.threshold) // by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
+	// by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
+	begins := make([]int, w.threshold)
 	events := make([]uint64, w.threshold)
 	for i := range g.hits {
 		h := &g.hits[i]

@@ -5,8 +5,8 @@ import "math"
 // unbounded is the end of a range that has no limit.
 const unbounded = math.MaxInt32
 
-// UsesAbsoluteOffsets reports whether any keyword depends on an absolute position, so that it matters where the buffer begins. A
-// relative keyword with no predecessor counts as absolute.
+// UsesAbsoluteOffsets reports whether any keyword depends on an absolute position, so that it matters where the buffer
+// begins. A relative keyword with no predecessor counts as absolute.
 func (p *Program) UsesAbsoluteOffsets() bool {
 	for i, step := range p.steps {
 		var relative bool

@@ -137,7 +137,9 @@ func parseTargets(text string) (all []target) {
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
-	text = bracketedRemark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
+	text = bracketedRemark.ReplaceAllStringFunc(text, func(s string) string {
+		return listSeparator.ReplaceAllString(s, " ")
+	})
 	bareNames := 0
 	for _, item := range listSeparator.Split(text, -1) {
 		item = strings.TrimSpace(item)

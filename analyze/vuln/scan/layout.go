@@ -32,7 +32,8 @@ type layout struct {
 
 // fill returns a copy of f with the fields from n added.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
-	if !r.chargeBudget(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) { // these are copied
+	// these are copied
+	if !r.chargeBudget(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) {
 		return vuln.Finding{}
 	}
 	l.fillLocation(&f, n)

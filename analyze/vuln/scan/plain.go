@@ -135,7 +135,8 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 			hasTitle = true
 		case "title":
 			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
-			hasTitle = hasTitle || !document.NameMatches(c.Heading, vagueTitles) || len(mapped) > 0 || len(t.Rows) == 0 ||
+			hasTitle = hasTitle || !document.NameMatches(c.Heading, vagueTitles) || len(mapped) > 0 ||
+				len(t.Rows) == 0 ||
 				slices.ContainsFunc(t.Rows, isRated)
 		case "id":
 			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })

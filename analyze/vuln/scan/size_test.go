@@ -25,7 +25,8 @@ func TestValuesAreCountedBeforeParsing(t *testing.T) {
 }
 
 func TestALargeReportIsRefusedUnparsed(t *testing.T) {
-	text := `{"a":?` + strings.Repeat(",1", document.UntrustedLimits().Values) // a parser would stop at the question mark
+	// a parser would stop at the question mark
+	text := `{"a":?` + strings.Repeat(",1", document.UntrustedLimits().Values)
 	if _, err := Read(strings.NewReader(text)); !errors.Is(err, document.ErrTooLarge) {
 		t.Error(err)
 	}

@@ -180,7 +180,8 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	switch {
 	case strings.Contains(file, "?"):
 		return false
-	case len(file) < len(s) && (extension == "txt" || extension == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
+	case len(file) < len(s) &&
+		(extension == "txt" || extension == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
 	// Otherwise the parameter must be typical of include(), and the URL must end in "?" or name a script on a numeric

@@ -25,8 +25,8 @@ const (
 	memoryMax = 128 << 20 // bytes for a zstd window, or for a zip file that is read from a stream
 )
 
-// ArchiveFormat returns the name of the compression or archive format of a file that begins with head, or "" if there is
-// none. head must hold the first 512 bytes, or all of a shorter file.
+// ArchiveFormat returns the name of the compression or archive format of a file that begins with head, or "" if there
+// is none. head must hold the first 512 bytes, or all of a shorter file.
 func ArchiveFormat(head []byte) string {
 	has := func(at int, magic string) bool { return len(head) >= at && bytes.HasPrefix(head[at:], []byte(magic)) }
 	switch {

@@ -121,7 +121,9 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 	}
 	if part.Length == 0 && current.Length > 0 && !s.draining ||
 		part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
-		return errReplaced // The head no longer matches, or an empty file now has content. That content may be a copy of another file, so the file must be discovered and checked again, unless this is its last read.
+		// The head no longer matches, or an empty file now has content. That content may be a copy of another file, so
+		// the file must be discovered and checked again, unless this is its last read.
+		return errReplaced
 	}
 	if err != nil && part.Offset == 0 {
 		return err

@@ -31,7 +31,8 @@ func timestampScripts() []script {
 	add("ack-old", seg{ts: -50_000}, attack)
 	add("rst-old", seg{flags: rst, ts: -50_000}, attack)
 	add("fin-old", seg{flags: fin | ack, ts: -50_000}, attack)
-	add("missing-some", attackPart(0, 10), seg{offset: 10, data: Attack[10:30], noTS: true}, attackPart(30, len(Attack)))
+	add("missing-some", attackPart(0, 10), seg{offset: 10, data: Attack[10:30], noTS: true},
+		attackPart(30, len(Attack)))
 	add("missing-decoy", seg{data: Harmless, noTS: true}, attack)
 	add("missing-all", seg{data: Attack, noTS: true})
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)

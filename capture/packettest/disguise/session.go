@@ -89,7 +89,8 @@ func teardownScripts() []script {
 			sb.send(toServer, seg{flags: fin | ack}, seg{offset: 1, data: Attack})
 			sb.markReceived(1)
 		}),
-		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack}, attackPart(10, len(Attack))),
+		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack},
+			attackPart(10, len(Attack))),
 	)
 }
 

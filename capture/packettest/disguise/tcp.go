@@ -178,7 +178,8 @@ func overlapScripts() []script {
 		segmentScript("overlap-grows", attackPart(0, 4), attackPart(0, 10), attackPart(0, 30),
 			attackPart(0, len(Attack))),
 		segmentScript("overlap-grows-decoy", attackPart(0, 4), seg{data: "GET /good-"}, attackPart(0, len(Attack))),
-		segmentScript("overlap-staircase", seg{offset: 8, data: "xxxx"}, seg{offset: 6, data: "yyyy"}, attackPart(4, 20),
+		segmentScript("overlap-staircase", seg{offset: 8, data: "xxxx"}, seg{offset: 6, data: "yyyy"},
+			attackPart(4, 20),
 			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
 	// oneByteJunk overlaps the attack marker with one-byte junk segments, sent before or after the true bytes.

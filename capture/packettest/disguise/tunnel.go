@@ -174,7 +174,9 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		},
 		{
 			"vxlan-gpe",
-			withEthernet(func(b []byte) []byte { return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) }),
+			withEthernet(func(b []byte) []byte {
+				return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b))
+			}),
 		},
 		{"vxlan-over-6", func(b []byte) []byte {
 			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
@@ -184,7 +186,10 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"geneve", withEthernet(func(b []byte) []byte {
 			return sb.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
 		})},
-		{"geneve-ip", withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) })},
+		{
+			"geneve-ip",
+			withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) }),
+		},
 		{"geneve-options", withEthernet(func(b []byte) []byte {
 			return sb.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
 		})},
@@ -193,9 +198,15 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"gre-all", withEthernet(func(b []byte) []byte { return sb.gre(0xb000, 0x0800, make([]byte, 12), b) })},
 		{"gre-sequence", withEthernet(func(b []byte) []byte { return sb.gre(0x1000, 0x0800, make([]byte, 4), b) })},
 		{"gre-ethernet", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x6558, nil, ethernet(b)) })},
-		{"gre-nvgre", withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) })},
+		{
+			"gre-nvgre",
+			withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x6558, []byte{0, 0, 7, 1}, ethernet(b)) }),
+		},
 		{"gre-mpls", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x8847, []byte{0, 1, 0x01, 64}, b) })},
-		{"gre-in-gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) })},
+		{
+			"gre-in-gre",
+			withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) }),
+		},
 		{"gre-ppp", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
 		})},
@@ -234,7 +245,9 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		})},
 		{
 			"l2tp",
-			withEthernet(func(b []byte) []byte { return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b)) }),
+			withEthernet(func(b []byte) []byte {
+				return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b))
+			}),
 		},
 		{"fou", withEthernet(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
 		{"etherip", withEthernet(func(b []byte) []byte { return sb.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
@@ -242,7 +255,9 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"mpls-udp", withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
 		{
 			"vxlan-in-gre",
-			withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b)))) }),
+			withEthernet(func(b []byte) []byte {
+				return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b))))
+			}),
 		},
 		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(sb.gtpU(0x30, nil, b)) }},
 	}...)

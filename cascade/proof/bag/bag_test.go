@@ -53,11 +53,11 @@ func TestEveryChangeShows(t *testing.T) {
 		"signature of 440000": changed(func(f map[string][]byte) {
 			f["b.txt"], f[sumsFile] = nil, append(f[sumsFile], sumLine("b.txt", nil)...)
 		}),
-		"certificates of":   stranger,
-		"truncated":         archive[:len(archive)/2],
-		"twice":             with(zip.FileHeader{Name: "a.txt"}),
-		"not a regular file":     with(zip.FileHeader{Name: "x/a.txt"}),
-		"more than 128 MiB": with(zip.FileHeader{Name: "bomb", UncompressedSize64: 1 << 31}),
+		"certificates of":    stranger,
+		"truncated":          archive[:len(archive)/2],
+		"twice":              with(zip.FileHeader{Name: "a.txt"}),
+		"not a regular file": with(zip.FileHeader{Name: "x/a.txt"}),
+		"more than 128 MiB":  with(zip.FileHeader{Name: "bomb", UncompressedSize64: 1 << 31}),
 	} {
 		if _, err := Verify(bad, &root); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

@@ -28,14 +28,15 @@ var ErrTooLong = errors.New("the call is too long to be shown to a second person
 
 // Call is the API call that needs approval.
 type Call struct {
-	Operation        string `json:"operation"`
-	Method           string `json:"method"`
-	Target           string `json:"target"` // path and query
-	Body             []byte `json:"body,omitempty"`
-	Bytes            int    `json:"bytes"`  // of the whole body
-	Digest           string `json:"digest"` // SM3 of the whole body, hex
-	From             string `json:"from"`   // the requester's address
-	RequesterRepeats bool   `json:"fetch"`  // the response is only for the requester, who must repeat the call after approval
+	Operation string `json:"operation"`
+	Method    string `json:"method"`
+	Target    string `json:"target"` // path and query
+	Body      []byte `json:"body,omitempty"`
+	Bytes     int    `json:"bytes"`  // of the whole body
+	Digest    string `json:"digest"` // SM3 of the whole body, hex
+	From      string `json:"from"`   // the requester's address
+	// the response is only for the requester, who must repeat the call after approval
+	RequesterRepeats bool `json:"fetch"`
 }
 
 // Automatic reports whether the node can make the call itself as soon as it is approved.
@@ -61,7 +62,9 @@ type Service struct {
 
 // ClaimOrRequest reports whether the call is approved, and consumes the approval if so. Otherwise it creates a request
 // for the call, unless one is already waiting.
-func (svc *Service) ClaimOrRequest(ctx context.Context, requester uint32, c Call) (number uint32, agreed bool, err error) {
+func (svc *Service) ClaimOrRequest(
+	ctx context.Context, requester uint32, c Call,
+) (number uint32, agreed bool, err error) {
 	c.Bytes = len(c.Body)
 	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
 	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
@@ -142,8 +145,16 @@ func (svc *Service) Requests() ([]Request, error) {
 	var out []Request
 	for _, r := range slices.Backward(all) {
 		out = append(out, Request{
-			Number: r.Number, Operation: r.Operation, State: r.stateAt(time.Now()), Requester: r.Requester, Decider: r.Decider,
-			Asked: r.Asked, Decided: r.Decided, Expires: r.Expires, Justification: decrypt(r.Justification), Remark: decrypt(r.Remark),
+			Number:        r.Number,
+			Operation:     r.Operation,
+			State:         r.stateAt(time.Now()),
+			Requester:     r.Requester,
+			Decider:       r.Decider,
+			Asked:         r.Asked,
+			Decided:       r.Decided,
+			Expires:       r.Expires,
+			Justification: decrypt(r.Justification),
+			Remark:        decrypt(r.Remark),
 		})
 	}
 	return out, err

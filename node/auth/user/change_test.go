@@ -15,7 +15,11 @@ func TestAChangeIsReadBackFromItsAuditLine(t *testing.T) {
 	} {
 		c.Number = 1
 		if got, want := ParseChange(c.auditText()),
-			(Change{Roles: c.Roles, Groups: c.Groups, DisabledReason: c.DisabledReason}); !reflect.DeepEqual(got, want) {
+			(Change{
+				Roles:          c.Roles,
+				Groups:         c.Groups,
+				DisabledReason: c.DisabledReason,
+			}); !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %+v, want %+v", c.auditText(), got, want)
 		}
 	}

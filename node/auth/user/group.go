@@ -9,10 +9,11 @@ import (
 // Group gives its members roles. The three administrative roles are excluded, because they must be assigned to
 // individuals.
 type Group struct {
-	Name     string   `json:"name"`
-	Roles    []Role   `json:"roles"`
-	External string   `json:"external,omitempty"` // directory group whose members are members of this group
-	Networks []string `json:"networks,omitempty"` // alerts about these networks count as the members' own; see RightOwnAlerts
+	Name     string `json:"name"`
+	Roles    []Role `json:"roles"`
+	External string `json:"external,omitempty"` // directory group whose members are members of this group
+	// alerts about these networks count as the members' own; see RightOwnAlerts
+	Networks []string `json:"networks,omitempty"`
 }
 
 const (

@@ -104,7 +104,8 @@ func TestGroupsGiveRolesButNoOffice(t *testing.T) {
 	if roles := s.me(token).Account.Roles; !slices.Equal(roles, []Role{RoleDuty, RoleAnalyst}) {
 		t.Errorf("a member has %v", roles)
 	}
-	if s.must(s.RemoveGroup(ctx, "night")); !s.ended(token) || RolesGrant(s.me(s.knock("li").Token).Account.Roles, RightRaw) {
+	if s.must(s.RemoveGroup(ctx,
+		"night")); !s.ended(token) || RolesGrant(s.me(s.knock("li").Token).Account.Roles, RightRaw) {
 		t.Error("a role has outlived its group")
 	}
 }

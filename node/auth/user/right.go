@@ -73,8 +73,8 @@ func (r Role) Rights() []Right {
 	return nil
 }
 
-// RolesGrant reports whether one of the built-in roles grants right. For a user, call [Account.May], which also covers
-// site-defined roles.
+// RolesGrant reports whether one of the built-in roles grants right. For a user, call [Account.HasRight], which also
+// covers site-defined roles.
 func RolesGrant(roles []Role, right Right) bool {
 	return slices.ContainsFunc(roles, func(r Role) bool { return slices.Contains(r.Rights(), right) })
 }

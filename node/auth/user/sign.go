@@ -90,6 +90,9 @@ func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto
 		return nil, err
 	}
 	defer clear(plain)
-	_, err = svc.propose(ctx, KindProof, proofCommand{Number: a.Number, SigningKey: svc.cfg.Sealer.Seal(nil, plain, aad)})
+	_, err = svc.propose(ctx, KindProof, proofCommand{
+		Number:     a.Number,
+		SigningKey: svc.cfg.Sealer.Seal(nil, plain, aad),
+	})
 	return key, err
 }

@@ -49,7 +49,9 @@ func (r Role) IsBuiltIn() bool { return slices.Contains(Roles(), r) }
 // SiteRoleRights lists the rights that a site-defined role may have. The other rights are reserved for the three
 // administrative roles.
 func SiteRoleRights() []Right {
-	return []Right{RightViewSite, RightAlerts, RightTriage, RightRaw, RightPolicies, RightListUsers, RightOwnAlerts, RightCases}
+	return []Right{
+		RightViewSite, RightAlerts, RightTriage, RightRaw, RightPolicies, RightListUsers, RightOwnAlerts, RightCases,
+	}
 }
 
 // prerequisites returns the rights of which a role needs at least one in addition to r. A user must be able to see the

@@ -62,7 +62,8 @@ func TestAnEarlierReleaseGrantsNothingForASiteRole(t *testing.T) {
 	expect(t, s.SetGroup(ctx, Group{Name: "lab", Roles: []Role{"取证"}}), "")
 	wu, _, err := s.Add(ctx, Profile{Name: "wu"}, nil, time.Time{}, "lab")
 	expect(t, err, "")
-	if there, _ := earlier.Account(wu.Number); !wu.HasRight(RightRaw) || wu.HasRight(RightTriage) || there.HasRight(RightViewSite) {
+	if there, _ := earlier.Account(wu.Number); !wu.HasRight(RightRaw) || wu.HasRight(RightTriage) ||
+		there.HasRight(RightViewSite) {
 		t.Errorf("rights here %v, at the earlier release %v", wu.granted, there.granted)
 	}
 	_, err = s.MakeToken(ctx, wu.Number, "script", []Right{RightRaw}, time.Hour)

@@ -12,7 +12,12 @@ import (
 // createAdmin creates the province's first account, with every role but the auditor's, and returns its one-time login
 // URL.
 func (s *scenario) createAdmin(ctx context.Context) (string, error) {
-	return s.newAccount(ctx, api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleOfficerRoles(), SoleOfficer: true})
+	return s.newAccount(ctx, api.NewUser{
+		Name:        "admin",
+		FullName:    "管理员",
+		Roles:       user.SoleOfficerRoles(),
+		SoleOfficer: true,
+	})
 }
 
 // roleAccounts returns one account for each role. The accounts of the duty room and of the unit belong to persons in

@@ -174,6 +174,7 @@ func (p *printer) printSummary(balance Balance, summary any) {
 	p.write("")
 	p.write("  " + p.style.Good("✓") +
 		" " +
-		p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d", balance.Detected,
+		p.style.Bold(fmt.Sprintf("%d detected, %d at the city, %d at the province; lost %d, duplicated %d",
+			balance.Detected,
 			balance.City, balance.Province, balance.Lost, balance.Duplicated)))
 }

@@ -34,7 +34,13 @@ func (s *sampleLoader) hosts(ctx context.Context) error {
 		s.startAgent(ctx, invitation.Token, "portal-02", "no")); err != nil {
 		return err
 	}
-	library := hosts.Notice{Kind: "library", Name: "webshell.db", TargetVersion: "2", Severity: "medium", Note: "网页后门特征库（演示）"}
+	library := hosts.Notice{
+		Kind:          "library",
+		Name:          "webshell.db",
+		TargetVersion: "2",
+		Severity:      "medium",
+		Note:          "网页后门特征库（演示）",
+	}
 	if _, err := hostsmod.AnnounceHostUpdate(ctx, c, hostsmod.HostAnnounce{
 		Notice:  library,
 		Content: []byte("# no signatures\n"),

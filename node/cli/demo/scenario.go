@@ -51,7 +51,11 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 	}
 	if s.opts.Small {
 		buildTree := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
-		return []step{{"start", withTimeout(buildTree)}, {"policy", withTimeout(s.policy)}, {"block", withTimeout(s.block)}}
+		return []step{
+			{"start", withTimeout(buildTree)},
+			{"policy", withTimeout(s.policy)},
+			{"block", withTimeout(s.block)},
+		}
 	}
 	return []step{
 		{"start", withTimeout(s.start)},

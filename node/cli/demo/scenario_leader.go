@@ -157,7 +157,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
 		}
 		streams = append(streams, siteStreams...)
-		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.reconciledAlerts, s.reconciledAlerts),
+		s.out.row(siteLabel(site),
+			fmt.Sprintf("produced %d = delivered %d + pending 0", s.reconciledAlerts, s.reconciledAlerts),
 			"balanced")
 	}
 	s.printLedgersEqual(diff)

@@ -154,7 +154,10 @@ func setUpRoster(ctx context.Context, c *api.Client) error {
 	shift := func(name, start string, turns ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
 		for i, persons := range turns {
-			s.Assignments = append(s.Assignments, duty.Assignment{Post: duty.Posts()[i], Persons: strings.Split(persons, ",")})
+			s.Assignments = append(s.Assignments, duty.Assignment{
+				Post:    duty.Posts()[i],
+				Persons: strings.Split(persons, ","),
+			})
 		}
 		return s
 	}

@@ -179,7 +179,8 @@ func TestNothingIsScannedWithoutItsAuthorisation(t *testing.T) {
 func TestOnlyRegularScansGoOnAfterARestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for every, want := range map[int]string{0: Failed, 168: Queued} {
-			s, order := newSite(t, lwwstoretest.New(t, county)), Scan{Targets: []string{"10.0.0.1"}, IntervalHours: every}
+			s, order := newSite(t, lwwstoretest.New(t, county)),
+				Scan{Targets: []string{"10.0.0.1"}, IntervalHours: every}
 			s.authorise(scanpermit.Permit{}, addr("10.0.0.1"))
 			must(s.Scans.Save(t.Context(), order))
 			<-time.After(2 * day)

@@ -183,7 +183,8 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 		}
 		return true
 	}))
-	if err = errors.Join(err, builder.addInstances(slices.Sorted(maps.Keys(own))), svc.traffic.Each("", "", builder.addTraffic),
+	if err = errors.Join(err, builder.addInstances(slices.Sorted(maps.Keys(own))),
+		svc.traffic.Each("", "", builder.addTraffic),
 		builder.addAlerts(ctx)); err != nil {
 		return Posture{}, err
 	}
@@ -281,7 +282,8 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isVPC := strings.Cut(name, "/")
 	var tenantSite identity.Site
 	for _, site := range b.tenantSites[tenant] {
-		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) && (tenantSite == "" || tree.Above(tenantSite, site)) {
+		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) &&
+			(tenantSite == "" || tree.Above(tenantSite, site)) {
 			tenantSite = site
 		}
 	}
@@ -362,7 +364,8 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	targets := map[string]int{}
 	for k, bucket := range threats.buckets {
 		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
-		if hour < 0 || !b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
+		if hour < 0 ||
+			!b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
 			continue
 		}
 		addLevels(&b.Hours[hour].Levels, bucket.levels)

@@ -105,7 +105,8 @@ func New(cfg Config) *Service {
 		meter:        meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
 		threats:      threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
 		syncStatuses: lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
-		resources:    lwwstore.NewCollection[tenantResources](cfg.Observations, lwwstore.Options{Name: "cloud holdings"}),
+		resources: lwwstore.NewCollection[tenantResources](cfg.Observations,
+			lwwstore.Options{Name: "cloud holdings"}),
 		cursors: lwwstore.NewCollection[feedCursor](cfg.Observations,
 			lwwstore.Options{Name: "cloud trails", TTL: 90 * day}),
 		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{

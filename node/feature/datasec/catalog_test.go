@@ -131,7 +131,8 @@ func (s *site) listed(t *testing.T, text string) string {
 	check(t, err)
 	var lines []string
 	for _, a := range list.Assets {
-		lines = append(lines, strings.TrimSpace(fmt.Sprint(a.Name, " ", a.Grade, " ", a.Classes, " ", a.UnreadableReason)))
+		lines = append(lines,
+			strings.TrimSpace(fmt.Sprint(a.Name, " ", a.Grade, " ", a.Classes, " ", a.UnreadableReason)))
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, "\n")

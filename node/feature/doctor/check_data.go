@@ -79,7 +79,8 @@ func checkEncryptionAtRest(f *facts) finding {
 		metIf(slices.Contains(encryptedKinds, "credential") && slices.Contains(encryptedKinds, "identity") &&
 			slices.Contains(encryptedKinds, "person"),
 			"告警、策略、凭据用 SM4 加密；事件库加密 %d 类字段",
-			"alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store", len(encryptedKinds)).
+			"alerts, policies and credentials are encrypted with SM4, and %d kinds of field in the store",
+			len(encryptedKinds)).
 		withAdvice("在 store.seal 中至少列出 credential、identity、person",
 			"list at least credential, identity and person in store.seal")
 }

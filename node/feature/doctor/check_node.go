@@ -76,7 +76,8 @@ func checkClockOffset(f *facts) finding {
 
 // checkUDPBuffers checks the kernel's limits on receive (rmem) and send (wmem) buffers.
 func checkUDPBuffers(f *facts) finding {
-	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= minUDPBufferBytes, "接收 %d kB，发送 %d kB",
+	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= minUDPBufferBytes,
+		"接收 %d kB，发送 %d kB",
 		"%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
 	if f.rmem == 0 {
 		c = c.unknown("无法读取内核的上限", "the kernel's limits cannot be read from here")

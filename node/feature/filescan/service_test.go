@@ -71,7 +71,8 @@ func TestAFileThatAsksForGigabytesEndsItsChildAlone(t *testing.T) {
 	}
 	// with a dictionary of 3 GiB
 	xz := "\xfd7zXZ\x00" + summed("\x00\x01") + summed("\x02\x00\x21\x01\x27\x00\x00\x00") + "\x01\x00\x00a\x00"
-	if r, err := AnalyzeInSandbox(t.Context(), "a.xz", []byte(xz), nil); err != nil || r.MainReason().Trait != "limits" {
+	if r, err := AnalyzeInSandbox(t.Context(), "a.xz", []byte(xz),
+		nil); err != nil || r.MainReason().Trait != "limits" {
 		t.Errorf("%+v, %v", r, err)
 	}
 }

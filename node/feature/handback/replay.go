@@ -81,7 +81,8 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 	addCount(&r.recoveredChanges, recovered.Changed, "entries of the directory")
 	addCount(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
 	addCount(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
-	addCount(&r.needsReview, recovered.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
+	addCount(&r.needsReview, recovered.Rejected+unsigned,
+		"entries of the directory that are not signed or no longer fit")
 	addCount(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.notReplayed); n > 0 {
 		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n,

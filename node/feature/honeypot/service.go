@@ -197,7 +197,10 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 		switch alive, member := nodes[honeypot.Node]; { // a dead node cannot update its last reported state
 		case alive || honeypot.Off:
 		case member:
-			honeypot.State = State{ConfigChanged: honeypot.Changed, Problem: "the node " + honeypot.Node + " does not answer"}
+			honeypot.State = State{
+				ConfigChanged: honeypot.Changed,
+				Problem:       "the node " + honeypot.Node + " does not answer",
+			}
 		default:
 			honeypot.State = State{
 				ConfigChanged: honeypot.Changed,

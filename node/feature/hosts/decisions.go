@@ -86,7 +86,13 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
 	for _, gap := range s.Gaps {
 		if u := po.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
-			return &protocol.Order{ID: u.orderID(), Action: u.Kind, Name: u.Name, Version: u.TargetVersion, File: u.File}
+			return &protocol.Order{
+				ID:      u.orderID(),
+				Action:  u.Kind,
+				Name:    u.Name,
+				Version: u.TargetVersion,
+				File:    u.File,
+			}
 		}
 	}
 	return nil

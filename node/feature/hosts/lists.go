@@ -88,7 +88,8 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 	for _, m := range members {
 		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (filter.State == "" || filter.State == r.State) && (filter.MissingUpdate == "" || s.gap(filter.MissingUpdate) != nil) &&
+		if (filter.State == "" || filter.State == r.State) &&
+			(filter.MissingUpdate == "" || s.gap(filter.MissingUpdate) != nil) &&
 			(filter.FailedCheck == "" || slices.Contains(s.Failed, filter.FailedCheck)) &&
 			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(filter.Text)) {
 			rows = append(rows, r)

@@ -122,7 +122,8 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 	defer svc.enrolMu.Unlock()
 	return docstore.Retry(func() error {
 		known, err := svc.members.Get(hello.Host)
-		if err == nil && known.Key == key && known.RevokeReason == "" && svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
+		if err == nil && known.Key == key && known.RevokeReason == "" &&
+			svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
 			return nil
 		}
 		in, err := svc.invitations.Get(invitationID(hello.Invitation))

@@ -20,7 +20,12 @@ func TestAHostInstallsOnlyWhatItsOwnerHasPinned(t *testing.T) {
 		m.Patches.Pins = filepath.Join(t.TempDir(), "pins")
 		s.ok(os.WriteFile(m.Patches.Pins, nil, 0o600))
 		s.restart(m)
-		u := must(s.Announce(t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", TargetVersion: "1.1", Severity: "low"},
+		u := must(s.Announce(t.Context(), Notice{
+			Kind:          protocol.DoPatch,
+			Name:          "portal",
+			TargetVersion: "1.1",
+			Severity:      "low",
+		},
 			bytes.NewReader(deb)))
 		push := func(installed, why string) {
 			t.Helper()

@@ -161,7 +161,8 @@ func TestScoresFollowWhatIsInUse(t *testing.T) {
 		} {
 			web.say(protocol.Report{Findings: step.found})
 			s.alarmed(step.alarm...)
-			if lacks := s.is("web", Online).MissingUpdates; len(s.surveys["web"].Findings) != lacks || lacks != min(4-i, 1) {
+			if lacks := s.is("web", Online).MissingUpdates; len(s.surveys["web"].Findings) != lacks ||
+				lacks != min(4-i, 1) {
 				t.Errorf("it lacks %d, and the survey is %+v", lacks, s.surveys["web"])
 			}
 			pass(time.Minute)

@@ -21,11 +21,12 @@ const (
 
 // Status is the summary of a host's state. Its times are by the site's clock.
 type Status struct {
-	Enrolled        time.Time          `json:"enrolled"`
-	Seen            time.Time          `json:"seen"`
-	SavedAt         time.Time          `json:"written"`
-	From            string             `json:"from"`
-	Address         string             `json:"address,omitempty"` // equals From if the host reports that address as its own
+	Enrolled time.Time `json:"enrolled"`
+	Seen     time.Time `json:"seen"`
+	SavedAt  time.Time `json:"written"`
+	From     string    `json:"from"`
+	// equals From if the host reports that address as its own
+	Address         string             `json:"address,omitempty"`
 	Condition       protocol.Condition `json:"condition"`
 	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
 	UnansweredSince time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered

@@ -235,7 +235,8 @@ func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) 
 // of the same case does. For an alert, the order must be open, or the alert must date from before the order's end or
 // from within its full duration.
 func (c *cause) isCoveredBy(o *Order) bool {
-	return o.Case == c.Case && (c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Requested.Add(o.Duration)))
+	return o.Case == c.Case &&
+		(c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Requested.Add(o.Duration)))
 }
 
 func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {

@@ -235,7 +235,8 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 			"10.0.0.1":          "within reach",
 			"198.51.100.7":      "spare",
 		} {
-			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, Duration: time.Hour})), why)
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, Duration: time.Hour})),
+				why)
 		}
 		gate.Address = "203.0.113.66:22"
 		refused(t, second(s.SetDevice(ctx, gate, false)), "secret anew")

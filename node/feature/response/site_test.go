@@ -236,7 +236,12 @@ func (s *site) wasTold(times int, text string) {
 }
 
 func (s *site) ask(act, target string, d time.Duration) string {
-	return must(s.Submit(s.t.Context(), officer, Request{Act: act, Target: target, Duration: d, Reason: "a test"}))[0].ID
+	return must(s.Submit(s.t.Context(), officer, Request{
+		Act:      act,
+		Target:   target,
+		Duration: d,
+		Reason:   "a test",
+	}))[0].ID
 }
 
 func (s *site) lift(id string) { must(s.Lift(s.t.Context(), id, Lifting{Reason: "enough"})) }

@@ -120,7 +120,8 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Profile = claim.Join(others)
 	e.Standing = standing
 	e.Confidence = confidence
-	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })...)
+	e.Voices = append(others,
+		slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })...)
 }
 
 // GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.

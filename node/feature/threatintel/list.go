@@ -248,8 +248,12 @@ func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bo
 	_, s := claim.Weigh(voices, now)
 	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
 		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&
-		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool { return f.Source == "" || v.Source == f.Source }) &&
-		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) })
+		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
+			return f.Source == "" || v.Source == f.Source
+		}) &&
+		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
+			return f.Tag == "" || slices.Contains(v.Tags, f.Tag)
+		})
 }
 
 func (f *Filter) matchesText(value string, voices []claim.WeightedClaim) bool {

@@ -137,7 +137,9 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard
-	if slices.ContainsFunc(voices, func(c claim.WeightedClaim) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
+	if slices.ContainsFunc(voices, func(c claim.WeightedClaim) bool {
+		return c.Source == claim.ManualSource && c.Weight > 0
+	}) {
 		g = &v.manualGuard
 	}
 	e.HoldReason = g.Check(parsed.Observable())

@@ -196,7 +196,8 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		}
 		// Raise an alert for a new kind of failure, and repeat it every alertRepeatInterval.
 		raise = updateErr != nil &&
-			(src.LastResult == nil || src.LastResult.Failure != r.Failure || time.Since(src.LastAlerted) >= alertRepeatInterval)
+			(src.LastResult == nil || src.LastResult.Failure != r.Failure ||
+				time.Since(src.LastAlerted) >= alertRepeatInterval)
 		src.Kind, src.LastResult = u.Kind, &r
 		if raise {
 			src.LastAlerted = r.At

@@ -130,7 +130,8 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
 				// For a finding from the catalogue, Check holds the digest of the affected product.
-				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At, report.Source+": "+f.Evidence
+				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At,
+					report.Source+": "+f.Evidence
 				merged.findings = append(merged.findings, f)
 			}
 			if len(merged.findings) > 10*perHostMax {

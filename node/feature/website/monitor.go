@@ -54,7 +54,12 @@ type monitor struct {
 func (w *Watcher) newMonitor(key Key) *monitor {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return &monitor{Sighting: *cmp.Or(w.sightingCache[key][w.Site], &Sighting{}), watcher: w, key: key, urgent: map[CheckType]bool{}}
+	return &monitor{
+		Sighting: *cmp.Or(w.sightingCache[key][w.Site], &Sighting{}),
+		watcher:  w,
+		key:      key,
+		urgent:   map[CheckType]bool{},
+	}
 }
 
 // applyPolicies updates the monitor's entry from the policies in force.

@@ -27,7 +27,8 @@ func imported(t testing.TB, texts ...string) (string, error) {
 	var list []string
 	for _, e := range d.Websites {
 		list = append(list,
-			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.ProbeFrom, e.IntervalSeconds, e.Inside)), " "))
+			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.ProbeFrom, e.IntervalSeconds,
+				e.Inside)), " "))
 	}
 	return strings.Join(list, "; "), err
 }

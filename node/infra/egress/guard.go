@@ -80,7 +80,10 @@ func embeddedIPv4(a netip.Addr) []netip.Addr {
 	case is6to4(a):
 		return []netip.Addr{fromBytes(2, 3, 4, 5)}
 	case isTeredo(a): // the server, and the client with its bits inverted
-		return []netip.Addr{fromBytes(4, 5, 6, 7), netip.AddrFrom4([4]byte{^addrBytes[12], ^addrBytes[13], ^addrBytes[14], ^addrBytes[15]})}
+		return []netip.Addr{
+			fromBytes(4, 5, 6, 7),
+			netip.AddrFrom4([4]byte{^addrBytes[12], ^addrBytes[13], ^addrBytes[14], ^addrBytes[15]}),
+		}
 	case isLocalNAT64(a):
 		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
 		// translator would forward.

@@ -65,7 +65,9 @@ func newIndex(entries []Entry) *index {
 		}
 	}
 	for _, list := range c.templates {
-		slices.SortStableFunc(list, func(a, b *template) int { return cmp.Or(b.fixedLen-a.fixedLen, b.typedVerbs-a.typedVerbs) })
+		slices.SortStableFunc(list, func(a, b *template) int {
+			return cmp.Or(b.fixedLen-a.fixedLen, b.typedVerbs-a.typedVerbs)
+		})
 	}
 	return c
 }

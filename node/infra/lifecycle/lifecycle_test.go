@@ -118,7 +118,8 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 		}})
 		<-time.After(10 * time.Second)
 		synctest.Wait()
-		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 || !strings.Contains(p.LastError, "a strange record") ||
+		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 ||
+			!strings.Contains(p.LastError, "a strange record") ||
 			ended || len(r.Failed) != 0 {
 			t.Errorf("%d starts, %+v", starts, p)
 		}

@@ -58,7 +58,9 @@ func withOwnKeys() []Limit {
 		Metric:      "fengsui_event_journal_bytes",
 		Files:       []string{"events"},
 		Description: Text{"disk for events that wait for the store", "等待写入事件存储的事件所用的磁盘空间"},
-		WhenReached: Text{"Senders that can wait do so. Other events are dropped and counted.", "能等待的发送方会等待，其余事件被丢弃并计数。"},
+		WhenReached: Text{
+			"Senders that can wait do so. Other events are dropped and counted.", "能等待的发送方会等待，其余事件被丢弃并计数。",
+		},
 	}, {
 		Key:         "limits.alert_queue",
 		Value:       8192,
@@ -119,7 +121,10 @@ func withOwnKeys() []Limit {
 		Metric:      "fengsui_child_backup_bytes",
 		Files:       []string{"backups"},
 		Description: Text{"disk for the last three backups of each child", "每个下级最近三份备份所用的磁盘空间"},
-		WhenReached: Text{"A backup that does not fit is refused, and the child's health warns.", "放不下的备份被拒绝，该下级的健康检查告警。"},
+		WhenReached: Text{
+			"A backup that does not fit is refused, and the child's health warns.",
+			"放不下的备份被拒绝，该下级的健康检查告警。",
+		},
 	}}
 }
 

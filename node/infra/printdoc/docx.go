@@ -27,7 +27,11 @@ func twips(points float64) int { return int(math.Round(points * 20)) }
 
 func wordPart(name, kind, element, content string) ooxml.File {
 	const namespaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
-	return ooxml.File{Name: name, Kind: kind, Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", element, namespaces, content)}
+	return ooxml.File{
+		Name:    name,
+		Kind:    kind,
+		Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", element, namespaces, content),
+	}
 }
 
 func writeDOCX(d *Document) ([]byte, error) {

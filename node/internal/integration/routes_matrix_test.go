@@ -86,7 +86,8 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 			}
 			for _, role := range user.Roles() {
 				roles := []user.Role{role}
-				check(string(role), session(role), user.RolesGrant(roles, call.Right) || user.RolesGrant(roles, call.OrRight))
+				check(string(role), session(role),
+					user.RolesGrant(roles, call.Right) || user.RolesGrant(roles, call.OrRight))
 			}
 			fresh := session(user.Roles()...)
 			fresh.Session.Todo = []string{user.TodoPassword}

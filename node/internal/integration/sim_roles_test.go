@@ -28,7 +28,8 @@ func TestASiteDefinesARoleAndNobodyRaisesTheirOwnRights(t *testing.T) {
 		wu.call("", "GET /alerts", nil, nil)
 		wu.call(api.CodeNotFound, "GET /triage/groups/1/similar", nil, nil)
 		var me api.Me
-		if wu.call("", "GET /me", nil, &me); !slices.Equal(me.Rights, []user.Right{user.RightViewSite, user.RightAlerts}) {
+		if wu.call("", "GET /me", nil,
+			&me); !slices.Equal(me.Rights, []user.Right{user.RightViewSite, user.RightAlerts}) {
 			s.t.Errorf("rights %v", me.Rights)
 		}
 		security.call("", "POST /roles", role(user.RightViewSite), nil)

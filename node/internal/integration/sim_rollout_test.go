@@ -78,7 +78,11 @@ func TestARolloutOutlivesItsLeaderAndRestarts(t *testing.T) {
 		n1.seesBase("applied:1 applied:1 applied:1")
 
 		large := quietRule + noisyRule + strings.Repeat("# so that it travels as a blob\n", 10_000)
-		n1.rollOut(large, &api.RolloutPlan{Canaries: []string{"440106"}, Shares: []int{50}, ObservationPeriod: 3 * time.Second})
+		n1.rollOut(large, &api.RolloutPlan{
+			Canaries:          []string{"440106"},
+			Shares:            []int{50},
+			ObservationPeriod: 3 * time.Second,
+		})
 		sure(0, n1.actOnBase("pause"))
 		n1.seesBase("paused waiting:1 waiting:1 applied:2")
 		if got := county.node.tree.Blobs.Received(); got != uint64(len(large)) {

@@ -208,7 +208,8 @@ func (svc *Service) rebuild(set func()) (err error) {
 		}
 	}
 	svc.running = list
-	svc.InstallDetector(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: svc.Places}, model, &svc.memory))
+	svc.InstallDetector(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: svc.Places}, model,
+		&svc.memory))
 	return nil
 }
 

@@ -69,7 +69,8 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 			}
 			return
 		}
-		if !errors.Is(err, ErrUnsafeList) || err.Error() != "entry "+entry+" "+want+"; nothing of the list was applied" {
+		if !errors.Is(err, ErrUnsafeList) ||
+			err.Error() != "entry "+entry+" "+want+"; nothing of the list was applied" {
 			t.Errorf("%s: %v", entry, err)
 		}
 	}

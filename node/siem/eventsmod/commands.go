@@ -187,7 +187,8 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	} else {
 		lines := []any{
 			"journal",
-			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed", journalFindings.Events,
+			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed",
+				journalFindings.Events,
 				journalFindings.Batches, journalFindings.Files, journalFindings.Bytes>>20, journalFindings.Signed),
 		}
 		for _, d := range journalFindings.Damaged {

@@ -195,7 +195,8 @@ func copyStore(
 		copied, err := copyClass(s, filepath.Join(*backupRoot, s.class), sealfile.Vault{Sealer: cred.Sealer})
 		progress.Done()
 		all[s.class] = copied
-		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.AlreadyPresent, copied.Bytes>>20, strings.Join(copied.Skipped, " "))
+		t.Row(command.Word(s.class), copied.Days, copied.Parts, copied.AlreadyPresent, copied.Bytes>>20,
+			strings.Join(copied.Skipped, " "))
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}

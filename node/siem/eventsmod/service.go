@@ -197,7 +197,8 @@ func (m *Module) registerEventMetrics() {
 	addClassMetric(telemetry.Gauge,
 		"fengsui_events_lost", "Events that were counted as stored, and that the store has lost since.",
 		func(a api.EventAccount) uint64 { return a.Lost })
-	addClassMetric(telemetry.Gauge, "fengsui_events_waiting", "Events in the journal that are not safe in the store yet.",
+	addClassMetric(telemetry.Gauge, "fengsui_events_waiting",
+		"Events in the journal that are not safe in the store yet.",
 		func(a api.EventAccount) uint64 { return a.Waiting })
 	addClassMetric(telemetry.Counter, "fengsui_events_refused_total", "Events the store refused for good.",
 		func(a api.EventAccount) uint64 { return a.Refused })

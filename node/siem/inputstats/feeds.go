@@ -144,7 +144,12 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 // Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
 	list, more := w.currentFeeds()
-	out := api.Feeds{Zones: append([]string{}, w.ZoneNames...), Step: sampleInterval, Feeds: []api.Feed{}, UnlistedSenders: more}
+	out := api.Feeds{
+		Zones:           append([]string{}, w.ZoneNames...),
+		Step:            sampleInterval,
+		Feeds:           []api.Feed{},
+		UnlistedSenders: more,
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {

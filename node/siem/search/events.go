@@ -193,7 +193,8 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 		for _, b := range after.GetId()[:8] {
 			sequence = sequence<<8 | uint64(b)
 		}
-		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters), "event.sequence:<="+strconv.FormatUint(^sequence, 10))
+		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
+			"event.sequence:<="+strconv.FormatUint(^sequence, 10))
 		limit++ // the row after may itself be among them
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream

@@ -12,7 +12,9 @@ import (
 type Partial struct{ *Site }
 
 // Search implements query.Searcher.
-func (p Partial) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Aggregates, error) {
+func (p Partial) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
 	if store := q.GetStore(); store != Events && store != Logs { // the ledger has all alerts
 		return p.Site.Search(ctx, q, found)
 	}

@@ -29,14 +29,15 @@ const (
 
 // Site answers queries on one node of a site.
 type Site struct {
-	Records           *records.Reader
-	Store             *victorialogs.Store        // nil: this node stores no events
-	Mirror            Mirror                     // nil: the store has no alerts of the ledger
-	Node              string                     // site/node, as the store names this node
-	Seals             *privacy.Seals             // encrypts values in the store; nil: none are encrypted
-	Masking           func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
-	Backlog           func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
-	MissingLogsReason func() string              // why the copies of some logs cannot be searched; nil or "": all can be
+	Records *records.Reader
+	Store   *victorialogs.Store        // nil: this node stores no events
+	Mirror  Mirror                     // nil: the store has no alerts of the ledger
+	Node    string                     // site/node, as the store names this node
+	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
+	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
+	Backlog func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
+	// why the copies of some logs cannot be searched; nil or "": all can be
+	MissingLogsReason func() string
 }
 
 // Mirror reports whether the event store has all alerts of the ledger.
@@ -45,7 +46,9 @@ type Mirror interface {
 }
 
 // Search implements query.Searcher.
-func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Aggregates, error) {
+func (s *Site) Search(
+	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+) (uint64, *wire.Aggregates, error) {
 	var n uint64
 	var stats *wire.Aggregates
 	var err error

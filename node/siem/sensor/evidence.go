@@ -45,8 +45,14 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 
 func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	q := evidence.Request{
-		ID: a.ID, Rule: ruleHash(a), FlowID: e.flowID, Time: a.Time, Comment: captureComment(a), Early: !e.sink.batching,
-		Level: evidence.Level(a.Level()), Kind: fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
+		ID:      a.ID,
+		Rule:    ruleHash(a),
+		FlowID:  e.flowID,
+		Time:    a.Time,
+		Comment: captureComment(a),
+		Early:   !e.sink.batching,
+		Level:   evidence.Level(a.Level()),
+		Kind:    fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
 	if a.Client == alert.SideDestination { // replies to a scan are attributed to the scanner

@@ -49,7 +49,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 	values := settingsWithName(c)
 	for key, text := range c.Files {
 		if len(text) > fileBytesMax {
-			return api.CollectorItem{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key,
+			return api.CollectorItem{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB",
+				key,
 				fileBytesMax>>10)
 		}
 		values[key] = filesDir // placeholder for the file's path until validation is done

@@ -81,7 +81,10 @@ func (b *bench) wants(code api.Code, err error) {
 }
 
 func (b *bench) source(name string, v config.Values) error {
-	_, err := b.PutSource(b.t.Context(), api.CollectorChange{Name: name, CollectRequest: api.CollectRequest{Settings: v}})
+	_, err := b.PutSource(b.t.Context(), api.CollectorChange{
+		Name:           name,
+		CollectRequest: api.CollectRequest{Settings: v},
+	})
 	return err
 }
 

@@ -117,7 +117,8 @@ func TestABadBackupPushesOutNoGoodOne(t *testing.T) {
 		runFor(t, k, time.Minute)
 		k.Site.State = func(io.Writer) (uint64, error) { return 0, nil }
 		runFor(t, k, time.Hour)
-		if names, _ := listManifests(dir); len(names) != 1 || names[0] != filepath.Base(History(k.Data)[0].ManifestPath) {
+		if names, _ := listManifests(dir); len(names) != 1 ||
+			names[0] != filepath.Base(History(k.Data)[0].ManifestPath) {
 			t.Errorf("kept: %v", names)
 		}
 	})

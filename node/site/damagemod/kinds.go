@@ -53,12 +53,11 @@ func configKind() datadir.Kind {
 // kinds lists every file that a node writes into its data directory. A new file needs a line here, or the test that
 // damages each file fails.
 func kinds(cfg *config.Config) []datadir.Kind {
-	globs := func(patterns ...string) []string { return patterns }
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
 	dropSnapshot := func(name string) (string, error) { return cluster.DropSnapshot(raft, path.Base(path.Dir(name))) }
 	const copied, immutable, database = datadir.Copied, datadir.Immutable, datadir.Database
-	return []datadir.Kind{
+	return append([]datadir.Kind{
 		configKind(),
 		{
 			Name:          kindKeys,
@@ -112,7 +111,14 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindSettings, Patterns: globs("settings.d/*"), Form: copied, Valid: isText},
 		{Name: kindSettings, Patterns: globs("new-site"), KeepInPlace: true},
 
-		{Name: kindLedger, Patterns: globs(stateFile), Form: database, Permanent: true, InUse: true, DetectsDamage: true},
+		{
+			Name:          kindLedger,
+			Patterns:      globs(stateFile),
+			Form:          database,
+			Permanent:     true,
+			InUse:         true,
+			DetectsDamage: true,
+		},
 		{
 			Name:      kindLedger,
 			Patterns:  globs("raft/log/wal-meta.db"),
@@ -202,9 +208,14 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			Valid:           json.Valid,
 		},
 		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: immutable, Bulk: true, InUse: true},
+	}, cacheKinds()...)
+}
 
-		{Name: kindCache, Patterns: globs("cases.db"), Form: database, Harmless: true, InUse: true},
-		{Name: kindCache, Patterns: globs("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
+// cacheKinds lists the files whose loss loses no data.
+func cacheKinds() []datadir.Kind {
+	return []datadir.Kind{
+		{Name: kindCache, Patterns: globs("cases.db"), Form: datadir.Database, Harmless: true, InUse: true},
+		{Name: kindCache, Patterns: globs("blobs/*"), Form: datadir.Immutable, Bulk: true, Harmless: true},
 		// the nodes compare these files themselves
 		{Name: kindCache, Patterns: globs("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
 		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
@@ -259,3 +270,6 @@ func dayExpired(cfg *config.Config, name string) bool {
 	return err != nil || quarantineErr == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
 		time.Since(began) > time.Duration(days-1)*24*time.Hour
 }
+
+// globs lists the patterns of a kind.
+func globs(patterns ...string) []string { return patterns }

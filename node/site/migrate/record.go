@@ -43,7 +43,11 @@ func (r *reader) readUint(bytes int) (n uint64) {
 func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
 
 func (r *reader) stream() journal.Stream {
-	return journal.Stream{Origin: identity.Site(r.text()), Epoch: uint32(r.readUint(4)), Class: wire.Class(r.readUint(1))}
+	return journal.Stream{
+		Origin: identity.Site(r.text()),
+		Epoch:  uint32(r.readUint(4)),
+		Class:  wire.Class(r.readUint(1)),
+	}
 }
 
 func (r *reader) end() error {
@@ -117,7 +121,12 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 // that an export can omit the addresses.
 func (o *oldRecord) convert() journal.Record {
 	// The part tagged What holds the content. For an alert, a second part tagged Who holds the parties.
-	r := journal.Record{ID: o.id, At: o.at, Type: o.kind, Parts: []journal.Part{{Tag: journal.TagEvent, Data: o.payload}}}
+	r := journal.Record{
+		ID:    o.id,
+		At:    o.at,
+		Type:  o.kind,
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: o.payload}},
+	}
 	if o.kind != "alert" {
 		return r
 	}

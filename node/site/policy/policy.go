@@ -196,7 +196,8 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	fresh.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations // Invalidate was called meanwhile, so the result may be stale
+	// Invalidate was called meanwhile, so the result may be stale
+	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations
 	a.last[kind] = fresh
 	return fresh.verdicts, nil
 }

@@ -76,7 +76,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 	for began := time.Now(); ; {
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
-		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
+		p.selectFirstAvailable(ctx,
+			candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
 		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data
 		// goes to the top site.
 		if chosen := p.Current(); chosen.Site != current.Site ||
@@ -100,7 +101,9 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 
 // candidates returns the targets worth probing: all others if the current one is unreachable. Otherwise it returns the
 // more preferred ones once stayedLongEnough is set, and the next parent of a move at any time.
-func candidates(targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.UplinkTarget) {
+func candidates(
+	targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool,
+) (list []topology.UplinkTarget) {
 	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
 	for i, w := range targets {
 		if i != at && unreachable || i < at && (stayedLongEnough || w.Role == topology.Next) {

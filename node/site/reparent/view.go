@@ -112,7 +112,8 @@ func ClocksOff(tree api.TopologySite) (text string, count int) {
 		if s.ClockSkewed && s.Site != tree.Site {
 			count++
 			if count <= namedMax {
-				named = append(named, fmt.Sprintf("%s by %v from %s", s.Site, s.ClockOffset.Round(time.Second), s.Parent))
+				named = append(named,
+					fmt.Sprintf("%s by %v from %s", s.Site, s.ClockOffset.Round(time.Second), s.Parent))
 			}
 		}
 	}

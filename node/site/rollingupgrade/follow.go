@@ -137,7 +137,9 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	extension := max(upgrade.MinSettle-o.HealthyFor, 0) // The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs' coverage. Within, the deadline of the trial, is extended by the same amount.
+	// The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs'
+	// coverage. Within, the deadline of the trial, is extended by the same amount.
+	extension := max(upgrade.MinSettle-o.HealthyFor, 0)
 	trial := upgrade.Trial{
 		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, Within: o.Within + extension,
 		HealthBefore: map[string]int{}, Coverage: &coverage,

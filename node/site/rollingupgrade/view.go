@@ -28,9 +28,10 @@ type StoredOrder struct {
 	own    bool // issued by this site
 	header *wire.Document
 
-	after     map[string]int64 // IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
-	received  int64            // when this site received it
-	outranked int64            // highest ID among the lower sites' orders that it overrides
+	// IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
+	after     map[string]int64
+	received  int64 // when this site received it
+	outranked int64 // highest ID among the lower sites' orders that it overrides
 }
 
 // concerns reports whether an order applies to site: the document must be addressed to it, and the order must either

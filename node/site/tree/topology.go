@@ -162,7 +162,8 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, err.Error()
 	}
 	// Way returns the uplink's current route. These roles mean that it has failed over from the regular parent.
-	if route := t.selector.Current(); t.Cluster.IsLeader() && (route.Role == topology.Backup || route.Role == topology.Direct) {
+	if route := t.selector.Current(); t.Cluster.IsLeader() &&
+		(route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
 			route.Site, route.Role)
 	}

@@ -328,7 +328,9 @@ func (l *lastStream) get() *link.Stream {
 
 // watchStuckLink moves the link to another node of the parent when the current one answers but accepts no records. That
 // node may be cut off from its own site.
-func (t *Tree) watchStuckLink(ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, last *lastStream) error {
+func (t *Tree) watchStuckLink(
+	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, last *lastStream,
+) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	before, since := uploader.Stats(), time.Now()

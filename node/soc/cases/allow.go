@@ -150,7 +150,8 @@ func (c *caseState) refuseClosing() *Refusal {
 	for _, deadline := range c.evaluated.Clocks {
 		// Rule.Done lists the events that meet the deadline, and is empty for a report. Optional deadlines and those
 		// without a fixed time do not block closing.
-		if len(deadline.Rule.Done) > 0 && !deadline.Done() && !deadline.Optional && !deadline.Due.LastInstant().IsZero() {
+		if len(deadline.Rule.Done) > 0 && !deadline.Done() && !deadline.Optional &&
+			!deadline.Due.LastInstant().IsZero() {
 			r := c.refuseUntil(deadline.Rule.Done[0].Event)
 			r.Clause = deadline.Clause
 			return r

@@ -23,9 +23,10 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 		approval = c.byID[e.Attrs["event"]]
 	}
 	for _, author := range c.authors(approval, e.What == Signed) {
-		// The approver is the person named in DecidedBy if the approval is recorded on someone's behalf, and otherwise the
-		// user.
-		if e.DecidedBy != "" && oneOf(e.DecidedBy, author.Name, author.FullName) || e.DecidedBy == "" && author.Name == e.Who.Name {
+		// The approver is the person named in DecidedBy if the approval is recorded on someone's behalf, and otherwise
+		// the user.
+		if e.DecidedBy != "" && oneOf(e.DecidedBy, author.Name, author.FullName) ||
+			e.DecidedBy == "" && author.Name == e.Who.Name {
 			return selfApprovalRefusal()
 		}
 	}

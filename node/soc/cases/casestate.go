@@ -103,10 +103,23 @@ func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 
 func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Edition, events []*event) *caseState {
 	c := &caseState{
-		head: h, number: number, here: e.Log.Site,
-		now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
-		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, allEvents: slices.Clone(events),
-		messenger: e.Messenger, noticeRecipients: e.NoticeRecipients, siteName: e.SiteName, installed: e.Installed, guard: e.Clock,
+		head:             h,
+		number:           number,
+		here:             e.Log.Site,
+		now:              time.Now().In(edition.Zone),
+		edition:          edition,
+		plan:             h.planOf(edition),
+		calendar:         e.Plans.Calendar(),
+		tree:             e.Lineage,
+		directory:        e.Directory,
+		mask:             e.Mask,
+		verify:           e.Verify,
+		allEvents:        slices.Clone(events),
+		messenger:        e.Messenger,
+		noticeRecipients: e.NoticeRecipients,
+		siteName:         e.SiteName,
+		installed:        e.Installed,
+		guard:            e.Clock,
 	}
 	c.replay()
 	return c

@@ -53,7 +53,8 @@ func (c *caseState) clocks() []clock {
 		if ended := earliest(derived.Ended, closing.time()); k.isOpen() && !ended.IsZero() {
 			missed := k.State == Overdue && k.Due.Before(ended) &&
 				(closing == nil || closing.What != Dismissed || c.grading() != nil)
-			neverMade := derived.Ended.IsZero() && closing.What == closed && k.isReport() && !k.Optional && !k.Due.IsZero()
+			neverMade := derived.Ended.IsZero() && closing.What == closed && k.isReport() && !k.Optional &&
+				!k.Due.IsZero()
 			if !missed && !neverMade {
 				continue
 			}
@@ -147,7 +148,9 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 	if metBy != nil && metBy.What == reported {
 		if metBy.Attrs["via"] != inWriting {
 			clock.Unproven = metBy.Attrs["answered"] == "" && len(c.receipts(metBy)) == 0
-		} else if slices.ContainsFunc(metBy.To, func(role string) bool { return c.depthOf(role) < depth(metBy.origin()) }) {
+		} else if slices.ContainsFunc(metBy.To, func(role string) bool {
+			return c.depthOf(role) < depth(metBy.origin())
+		}) {
 			for _, r := range c.receipts(metBy) {
 				clock.Received = earliest(clock.Received, r.At)
 			}
@@ -216,8 +219,13 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	case deadline.record != nil:
 		attrs := map[string]string{"register": c.Register, "replaces": deadline.record.id()}
 		deadline.Offer = &Offer{
-			Name:  deadline.What,
-			Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(deadline.record.Fields), Text: deadline.record.Text},
+			Name: deadline.What,
+			Entry: Entry{
+				What:   Recorded,
+				Attrs:  attrs,
+				Fields: maps.Clone(deadline.record.Fields),
+				Text:   deadline.record.Text,
+			},
 		}
 	// A clock without a rule is a register's periodic deadline.
 	case rule == nil:

@@ -299,7 +299,8 @@ func TestOffersHold(t *testing.T) {
 					}
 				}
 				o := find(append(offers, v.Offers...), func(o Offer) bool {
-					return o.Refusal == nil && oneOf(cmp.Or(o.Prompts...), "", "answered") && !taken[fmt.Sprint(o.Entry)]
+					return o.Refusal == nil && oneOf(cmp.Or(o.Prompts...), "", "answered") &&
+						!taken[fmt.Sprint(o.Entry)]
 				})
 				if taken[fmt.Sprint(o.Entry)] = true; o.Entry.What == "" {
 					break

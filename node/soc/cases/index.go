@@ -26,8 +26,9 @@ type indexEntry struct {
 // index holds the cases in the ledger. It follows the act log, in which each event of a case is one act. Idle cases
 // cost nothing, because only the earliest due time is examined.
 type index struct {
-	mu                          ctxMutex
-	readPosition, releasedCount uint64 // how far the log has been read, and how many acts had been removed from it by then
+	mu ctxMutex
+	// how far the log has been read, and how many acts had been removed from it by then
+	readPosition, releasedCount uint64
 	calendar                    *plan.Calendar
 	clock                       clockWatch
 	entries                     map[string]*indexEntry

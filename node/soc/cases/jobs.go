@@ -123,7 +123,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	if responsibleHere && !k.NextReportDue.IsZero() {
 		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
-			add("missed", c.after(k.NextReportDue, k.derived.Rule.Again), "：两次没有续报", "two in a row were missed").Leader = true
+			add("missed", c.after(k.NextReportDue, k.derived.Rule.Again),
+				"：两次没有续报", "two in a row were missed").Leader = true
 		}
 	}
 	// deliveryJobs sends the reminders for confirmClock
@@ -217,9 +218,13 @@ func (c *caseState) stepAndTaskJobs() (list []job) {
 	for _, t := range c.tasks("") {
 		if isOwnCase && t.Done.IsZero() && !t.Due.IsZero() {
 			list = append(list, job{
-				key:    "task/" + t.ID,
-				at:     t.Due,
-				notice: &Notice{Title: Word{"任务到期：" + t.Description.ZH, "task due: " + t.Description.EN}, ToDutyOfficer: true, IsDeadline: true},
+				key: "task/" + t.ID,
+				at:  t.Due,
+				notice: &Notice{
+					Title:         Word{"任务到期：" + t.Description.ZH, "task due: " + t.Description.EN},
+					ToDutyOfficer: true,
+					IsDeadline:    true,
+				},
 			})
 		}
 	}

@@ -280,7 +280,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	}
 	none := &Clock{} // a unit may still have to confirm although the site has no open clock
 	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)), cmp.Compare(a.Number, b.Number))
+		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)),
+			cmp.Compare(a.Number, b.Number))
 	})
 	list := []Due{}
 	limit := cmp.Or(f.Limit, pageDefault)
@@ -327,7 +328,8 @@ func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]Re
 		return true
 	})
 	slices.SortFunc(list, func(a, b ReportingStats) int {
-		return cmp.Or(cmp.Compare(b.violations(), a.violations()), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Who.EN, b.Who.EN))
+		return cmp.Or(cmp.Compare(b.violations(), a.violations()), cmp.Compare(a.Site, b.Site),
+			cmp.Compare(a.Who.EN, b.Who.EN))
 	})
 	return list, err
 }

@@ -36,8 +36,13 @@ func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 			pass(time.Hour)
 			is(t, "[何俊杰 温国辉] [{p2 he 何俊杰 档案馆} {p3  温国辉 档案馆}]", silent(), home.told("remind/")[round].People)
 			home.enter(colleague, n, must(home.View(t.Context(), colleague, n)).offered(confirmed).Entry)
-			home.enter(officer, n, Entry{What: confirmed, To: []string{home.view(n).Confirmations[2].Code}, DecidedBy: "温国辉"})
-			is(t, "[] phone [440106 440106school]", silent(), home.view(n).Confirmations[2].Via, above.view(n).waiting()[2:])
+			home.enter(officer, n, Entry{
+				What:      confirmed,
+				To:        []string{home.view(n).Confirmations[2].Code},
+				DecidedBy: "温国辉",
+			})
+			is(t, "[] phone [440106 440106school]", silent(), home.view(n).Confirmations[2].Via,
+				above.view(n).waiting()[2:])
 		}
 	})
 }
@@ -82,7 +87,8 @@ func TestANoticeHasSevenFieldsAndItsApprover(t *testing.T) {
 				filled = append(filled, f.Name)
 			}
 		}
-		is(t, "[事件类型 攻击源IP 目标IP 事件级别 事件分析 影响程度 处置建议] 通报签发人 黄伟", filled, p.Approvals[0].Role.ZH, p.Approvals[0].Who.FullName)
+		is(t, "[事件类型 攻击源IP 目标IP 事件级别 事件分析 影响程度 处置建议] 通报签发人 黄伟", filled, p.Approvals[0].Role.ZH,
+			p.Approvals[0].Who.FullName)
 		is(t, "[]", home.view(before).Reports[0].Approvals)
 	})
 }
@@ -98,7 +104,8 @@ func TestNothingUnverifiedIsSent(t *testing.T) {
 		home.refuses(officer, n, entry(noticeSent), "not verified")
 		is(t, "[result text]", home.view(n).offered(assessed).Prompts)
 		home.enter(analyst, n, entry(assessed, "result", "passed").saying("已复现"), entry(noticeSent))
-		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.FullName, home.view(home.open(ticket())).line(assessed).Who.FullName)
+		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.FullName,
+			home.view(home.open(ticket())).line(assessed).Who.FullName)
 
 		n = above.open(Opening{Kind: KindWarning, Title: "Log4j", Colour: "蓝"})
 		above.finish(n, "warning")

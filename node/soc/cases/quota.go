@@ -102,7 +102,8 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 		if err := e.withIndex(ctx, func(i *index) { usage = i.unitUsage[ev.Unit] }); err != nil {
 			return err
 		}
-		if usage.events >= unitEventBytesMax || ev.File != nil && ev.File.StoredHere && usage.files >= unitFileBytesMax {
+		if usage.events >= unitEventBytesMax ||
+			ev.File != nil && ev.File.StoredHere && usage.files >= unitFileBytesMax {
 			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心",
 				"the unit has used its share until its cases are archived: telephone the centre")
 		}

@@ -146,7 +146,8 @@ func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 		e.Delivery = &deliveryReport{o.state(), o.Next}
 		e.People = o.People
 	}
-	if before := c.lastDeliveryReport(sent); before != nil && before.Delivery.State == e.Delivery.State && !e.Delivery.Next.IsZero() {
+	if before := c.lastDeliveryReport(sent); before != nil && before.Delivery.State == e.Delivery.State &&
+		!e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
 	e.Text = deliveryTexts[e.Delivery.State].ZH // for earlier releases

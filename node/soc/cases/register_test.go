@@ -187,7 +187,8 @@ func TestBackupTargetsShowDistanceAndLastRestoreTest(t *testing.T) {
 		home.addRecord("backup", "数据", "档案", "方式", "定时", "备份地点", "西安", "距离公里", "420", "上次恢复测试", "1999-06-01")
 		r := home.addRecord("backup", "数据", "学籍", "方式", "定时", "备份地点", "邻县", "距离公里", "100", "上次成功", "1999-12-31")
 		rows := r.Sums[0].Rows
-		is(t, "学籍 true 档案 false [上次恢复测试 测试结果]", rows[0].Value, rows[0].BelowThreshold, rows[1].Value, rows[1].BelowThreshold,
+		is(t, "学籍 true 档案 false [上次恢复测试 测试结果]", rows[0].Value, rows[0].BelowThreshold, rows[1].Value,
+			rows[1].BelowThreshold,
 			r.Records[0].Missing)
 		is(t, "[学籍 上次恢复测试:running 档案 上次恢复测试:overdue 档案 上次恢复测试:running]", clocksText(r))
 	})

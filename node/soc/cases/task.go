@@ -26,7 +26,12 @@ func (c *caseState) tasks(unit string) (list []task) {
 		p := c.evaluated.Procedures[0] // steps are identified by their number alone
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
-			t := Task{ID: stepPrefix + n, Description: Word(s.Do), Owner: c.officeName(cmp.Or(s.By...)).ZH, Clause: p.Clause}
+			t := Task{
+				ID:          stepPrefix + n,
+				Description: Word(s.Do),
+				Owner:       c.officeName(cmp.Or(s.By...)).ZH,
+				Clause:      p.Clause,
+			}
 			if s.Act != nil && !c.Drill {
 				t.Act = s.Act.Do
 				t.ResponseAction = s.Act
@@ -47,7 +52,12 @@ func (c *caseState) tasks(unit string) (list []task) {
 	}
 	for _, e := range c.all(TaskAdded) {
 		due, _ := parseDueTime(e.Attrs["until"], c.plan.Zone)
-		add(Task{ID: e.id(), Description: Word{e.Text, e.Text}, Owner: e.Attrs["owner"], Due: due.LastInstant()}, e.Attrs["needs"])
+		add(Task{
+			ID:          e.id(),
+			Description: Word{e.Text, e.Text},
+			Owner:       e.Attrs["owner"],
+			Due:         due.LastInstant(),
+		}, e.Attrs["needs"])
 	}
 	completions := map[string]*event{}
 	for _, e := range c.all(TaskDone, TaskReopened, plan.StepDone) {

@@ -369,7 +369,8 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	if a == nil || c.noticeRecipients == nil {
 		return nil
 	}
-	people, _ := c.noticeRecipients(c.number + "/news/" + a.id()) // on error, the people who have confirmed are still shown
+	// on error, the people who have confirmed are still shown
+	people, _ := c.noticeRecipients(c.number + "/news/" + a.id())
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
 	add := func(addressee Addressee) int {

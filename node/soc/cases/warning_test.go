@@ -33,7 +33,8 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		issuer.refuses(officer, n, entry(warningIssued), "wrong order")
 		is(t, "[]", near.list(officer, Filter{}))
 		issuer.approve(n)
-		is(t, "[440106 440106archives 440106school 440111?] confirm", issuer.view(n).waiting(), near.view(n).NextDeadline.ID)
+		is(t, "[440106 440106archives 440106school 440111?] confirm", issuer.view(n).waiting(),
+			near.view(n).NextDeadline.ID)
 
 		v := must(near.View(t.Context(), archives, n))
 		is(t, "蓝色，Ⅳ级（一般） 0 true", v.Reports[0].Fields[1].Value, len(v.Receivers), v.Text == "")
@@ -58,7 +59,8 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 
 		top.enter(officer, n, entry(TaskAdded, "until", "2000-01-02 09:00").saying("关闭外网端口"))
 		tasks := near.view(n).Tasks
-		is(t, "配合国家和省、市统一行动 关闭外网端口 2000-01-02 09:00", tasks[0].Description.ZH, tasks[1].Description.ZH, tasks[1].Due.Format(minuteLayout))
+		is(t, "配合国家和省、市统一行动 关闭外网端口 2000-01-02 09:00", tasks[0].Description.ZH, tasks[1].Description.ZH,
+			tasks[1].Due.Format(minuteLayout))
 
 		issuer.enter(officer, n, entry(PublicDrafted).saying("请及时升级"))
 		issuer.refuses(officer, n, entry(PublicCleared), "drafted")

@@ -124,7 +124,10 @@ func (s *Service) count(a *api.Alert, w window) {
 	}
 	m := s.minutes[at.Unix()/60]
 	if m == nil {
-		m = &minuteCounts{sites: map[string]api.Levels{}, values: [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}}}
+		m = &minuteCounts{
+			sites:  map[string]api.Levels{},
+			values: [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}},
+		}
 		s.minutes[at.Unix()/60] = m
 	}
 	m.sites[a.Origin] = addLevels(m.sites[a.Origin], singleAlert)

@@ -27,7 +27,8 @@ func (f *flood) alerts(n int, title string, d notify.Delivery) []notify.Message 
 		g.ID, g.Origin, g.Msg, g.First, g.Last = triage.ID(fmt.Sprint("g", len(f.open))), "440106", title, f.now, f.now
 		f.open = slices.Insert(f.open, 0, g)
 	}
-	messages := alertClasses()[0].messages("440106", f.open, &notify.Rules{IndividualAlertsMax: 5, EscalateMinutes: 10}, f.sent, f.now)
+	messages := alertClasses()[0].messages("440106", f.open,
+		&notify.Rules{IndividualAlertsMax: 5, EscalateMinutes: 10}, f.sent, f.now)
 	for _, m := range messages {
 		f.sent = slices.Insert(f.sent, 0, &notify.Notice{
 			Message: m,

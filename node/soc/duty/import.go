@@ -99,7 +99,9 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 
 func (s Shift) exceedsLimits() bool {
 	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 ||
-		slices.ContainsFunc(s.Assignments, func(assignment Assignment) bool { return len(assignment.Persons) > rotationMax })
+		slices.ContainsFunc(s.Assignments, func(assignment Assignment) bool {
+			return len(assignment.Persons) > rotationMax
+		})
 }
 
 // planRosters converts a table to rosters. It returns at least one roster, or at least one fault.

@@ -138,7 +138,8 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 		switch {
 		case i < 0:
 			problems = append(problems, p.root.get("id").problem(
-				"the clock %s of %s is missing; its time may be shorter, but it must be there", parentClock.ID, parent.ID))
+				"the clock %s of %s is missing; its time may be shorter, but it must be there", parentClock.ID,
+				parent.ID))
 		case p.Clocks[i].Within.longerThan(parentClock.Within):
 			problems = append(problems,
 				p.Clocks[i].at.problem("%s allows %s; %s allows only %s", parentClock.ID, p.Clocks[i].Within, parent.ID,

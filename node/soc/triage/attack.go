@@ -91,7 +91,9 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	}); err != nil {
 		return Attacks{}, err
 	}
-	correlated.attacks = slices.DeleteFunc(correlated.attacks, func(a *correlate.Attack) bool { return !matchesFilter[a] })
+	correlated.attacks = slices.DeleteFunc(correlated.attacks, func(a *correlate.Attack) bool {
+		return !matchesFilter[a]
+	})
 	out.Total = len(correlated.attacks)
 	slices.SortStableFunc(correlated.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))

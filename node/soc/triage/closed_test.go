@@ -13,7 +13,11 @@ func TestClosedGroupsAreThoseOfThisSiteThatAreDealtWith(t *testing.T) {
 			o.raise(city, 1, "192.0.2.3"), o.raise(county, 1, "192.0.2.4")
 		must(o.Decide(ctx, chen, Decision{Verb: Close, Groups: []ID{done, below}}))
 		must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{taken}}))
-		marked := must(o.Decide(ctx, chen, Decision{Verb: MarkFalsePositive, Text: "a scanner of ours", Groups: []ID{wrong}}))
+		marked := must(o.Decide(ctx, chen, Decision{
+			Verb:   MarkFalsePositive,
+			Text:   "a scanner of ours",
+			Groups: []ID{wrong},
+		}))
 		closed := must(o.Closed(time.Minute))
 		if len(closed) != 2 || !closed[string(done)].Equal(time.Now().Add(-time.Minute)) ||
 			!closed[string(wrong)].Equal(dayOf(time.Now()).Add(day)) {

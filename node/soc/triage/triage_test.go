@@ -193,7 +193,12 @@ func TestOrdersComeAndGo(t *testing.T) {
 		}
 		ids := []ID{o.raise(county, 1, "192.0.2.1")}
 		must(o.Decide(ctx, chen, Decision{Verb: Block, Groups: ids, Hours: 1}))
-		marked := must(o.Decide(ctx, chen, Decision{Verb: MarkFalsePositive, Groups: ids, Text: "ours", Suppress: "source"}))
+		marked := must(o.Decide(ctx, chen, Decision{
+			Verb:     MarkFalsePositive,
+			Groups:   ids,
+			Text:     "ours",
+			Suppress: "source",
+		}))
 		expect(policy.KindSuppress, "site=440106 detector=signature rule=7 source=192.0.2.1 until=2000-01-31T00:00:00Z")
 		must(o.Undo(ctx, lin, marked.Done))
 		expect(policy.KindSuppress, "")

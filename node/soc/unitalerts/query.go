@@ -37,7 +37,12 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 		return api.OwnAlerts{}, err
 	}
 	since := time.Now().Add(-window).UTC()
-	page := api.OwnAlerts{Networks: listNetworks(ownership, q.Owners), Alerts: []api.OwnAlert{}, Days: Days, Since: since}
+	page := api.OwnAlerts{
+		Networks: listNetworks(ownership, q.Owners),
+		Alerts:   []api.OwnAlert{},
+		Days:     Days,
+		Since:    since,
+	}
 	if len(page.Networks) == 0 {
 		return page, nil
 	}

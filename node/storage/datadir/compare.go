@@ -156,7 +156,8 @@ func (c *comparison) spendBudget() bool {
 // reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
-	if !c.was.HasChecksum || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
+	if !c.was.HasChecksum || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) ||
+		!c.spendBudget() {
 		return false
 	}
 	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false)

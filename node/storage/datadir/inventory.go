@@ -150,7 +150,8 @@ func (in *Inventory) load() error {
 	for i, name := range recordFiles() {
 		switch {
 		// A missing copy of the record is no loss if it may never have been written.
-		case problems[i] == "" || problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.BothCopiesWritten):
+		case problems[i] == "" ||
+			problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.BothCopiesWritten):
 		case rec != nil:
 			// The other copy survived, so the loss counts as repaired.
 			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Restored: time.Now()})

@@ -135,7 +135,8 @@ func putAside(dir, name string, link bool) (string, error) {
 	}
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
-	if all, _ := os.ReadDir(folder); len(all) >= asideMax { // make room by removing the oldest file; a file that cannot be removed stays
+	// make room by removing the oldest file; a file that cannot be removed stays
+	if all, _ := os.ReadDir(folder); len(all) >= asideMax {
 		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
 		}

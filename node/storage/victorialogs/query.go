@@ -25,7 +25,9 @@ type Query struct {
 	ExtraFilters []string  // filters that every row must also pass; they enforce the caller's permissions
 	HiddenFields []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
 	Limit        int       // the newest rows only; 0 = all, in any order
-	Indexed      bool      // the query was rewritten by logsql.Indexed to use the word index column, logsql.WordsField, which is otherwise hidden
+	// the query was rewritten by logsql.Indexed to use the word index column, logsql.WordsField, which is otherwise
+	// hidden
+	Indexed bool
 }
 
 func (q *Query) form() url.Values {

@@ -53,14 +53,15 @@ type rowEncoder struct {
 	rowNumber        uint32
 	customNames      []string    // this row's field names that are not in the event dictionary
 	spans            []fieldSpan // the fields of this row
-	present          []uint64    // bit set of this row's fields by rank, which is a known column's position in sort order
-	spanOf           []uint16    // index into spans, by rank
-	scratch          []byte
-	times            timeFormatter
-	truncated        bool // part of this row was omitted
-	oldestAccepted   int64
-	newestAccepted   int64
-	now              int64
+	// bit set of this row's fields by rank, which is a known column's position in sort order
+	present        []uint64
+	spanOf         []uint16 // index into spans, by rank
+	scratch        []byte
+	times          timeFormatter
+	truncated      bool // part of this row was omitted
+	oldestAccepted int64
+	newestAccepted int64
+	now            int64
 }
 
 // reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would

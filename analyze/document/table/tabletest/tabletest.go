@@ -117,7 +117,8 @@ func (w *writer) respell(rows [][]string, o Options) {
 			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
 		}
 	}
-	fullWidthCells, invisibleMarks := len(o.Folded) > 0 && w.chance(4, "full-width"), len(o.Folded) > 0 && w.chance(4, "invisible marks")
+	fullWidthCells, invisibleMarks := len(o.Folded) > 0 && w.chance(4, "full-width"),
+		len(o.Folded) > 0 && w.chance(4, "invisible marks")
 	dates, padded := len(o.Dates) > 0 && w.chance(2, "other dates"), w.chance(4, "padded cells")
 	for _, row := range rows[1:] {
 		for i, cell := range row {

@@ -37,9 +37,10 @@ type Facts struct {
 	Interfaces       []net.Interface          // the machine's interfaces; nil = unknown
 	Inputs           []api.InputStatus
 	Detection        api.Detection
-	HasChildren      bool          // sites below report to this one
-	SiblingHasSource bool          // another node of the site has a source
-	Notifications    *notify.Reach // who would be notified of an alert; nil = this node sends no notifications, as at a probe
+	HasChildren      bool // sites below report to this one
+	SiblingHasSource bool // another node of the site has a source
+	// who would be notified of an alert; nil = this node sends no notifications, as at a probe
+	Notifications *notify.Reach
 }
 
 // HasSource reports whether a node has a source of packets or logs that has not finished.

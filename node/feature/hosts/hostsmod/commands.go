@@ -259,7 +259,8 @@ func showHost(f *command.Flags) hostAction {
 			case m.NeedsRestart:
 				addLine("restart", "%s, for %s %s", programs, m.Name, m.TargetVersion)
 			case programs != "":
-				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.TargetVersion, command.Word(m.Severity), m.InstalledVersion,
+				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.TargetVersion, command.Word(m.Severity),
+					m.InstalledVersion,
 					programs)
 			default:
 				addLine("lacks", "%s %s (%s)", m.Name, m.TargetVersion, command.Word(m.Severity))
@@ -291,7 +292,8 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 		}
 		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
 	}
-	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown) // includes changes that the site no longer stores
+	// includes changes that the site no longer stores
+	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown)
 	if more := max(0, len(all)-maxChangesShown) + h.UnreviewedChanges - len(open); more > 0 {
 		lines = append(lines,
 			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,

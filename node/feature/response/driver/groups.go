@@ -33,7 +33,8 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 	found := list.SecurityGroups.SecurityGroup
 	// The group must exist and, if the machine's VPC is known, belong to that VPC.
 	if len(found) != 1 || found[0].VPC != cmp.Or(values.scalar("vpc"), found[0].VPC) {
-		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"), values.scalar("vpc"))
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"),
+			values.scalar("vpc"))
 	}
 	g.openOutbound = found[0].Type != "enterprise"
 

@@ -202,7 +202,9 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	list = slices.DeleteFunc(list, func(r *report) bool {
 		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
 	})
-	trustedIndex := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
+	trustedIndex := slices.IndexFunc(list, func(r *report) bool {
+		return slices.Contains(rules.Trusted, r.Origin.String())
+	})
 	var d *decision
 	switch {
 	// Only indicators, not lessons, are adopted by the number of independent reports.

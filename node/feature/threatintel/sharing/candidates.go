@@ -60,7 +60,8 @@ func (s *Service) currentIndex() (*index, error) {
 	}
 	for id, list := range idx.byID {
 		slices.SortFunc(list, func(reportsChange, outboxChange *report) int {
-			return cmp.Or(reportsChange.Received.Compare(outboxChange.Received), cmp.Compare(reportsChange.Origin, outboxChange.Origin))
+			return cmp.Or(reportsChange.Received.Compare(outboxChange.Received),
+				cmp.Compare(reportsChange.Origin, outboxChange.Origin))
 		})
 		if o := own[id]; o != nil {
 			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})

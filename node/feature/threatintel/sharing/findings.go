@@ -93,7 +93,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	switch {
 	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
 	case old.ByUser && (live || old.Item.Withdrawn),
-		live && (oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
+		live &&
+			(oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
 		return
 	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:

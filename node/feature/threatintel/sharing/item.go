@@ -123,7 +123,8 @@ func (it *item) rewriteTexts(f func(string) string) {
 
 // check validates an item and normalizes it for storage. Both sender and receiver use it.
 func (it *item) check(k kind, origin identity.Site) (err error) {
-	if len(it.ID) != idLength || !k.ownsID(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" || it.Version <= 0 {
+	if len(it.ID) != idLength || !k.ownsID(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" ||
+		it.Version <= 0 {
 		return errors.New("it has no valid ID and version")
 	}
 	switch {

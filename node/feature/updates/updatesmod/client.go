@@ -40,7 +40,8 @@ func TrustUpdateKey(ctx context.Context, c *api.Client, k updates.UpdateKey) err
 
 // DistrustUpdateKey stops trusting a key to sign offline packages.
 func DistrustUpdateKey(ctx context.Context, c *api.Client, fingerprint string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteUpdateKeys+"/{fingerprint}", fingerprint),
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete,
+		api.FillRoute(RouteUpdateKeys+"/{fingerprint}", fingerprint),
 		nil, nil)
 	return err
 }

@@ -95,7 +95,8 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 func (o *Overview) addPoint(at time.Time, c risk.Census) {
 	if score := c.Posture().Score; score != nil {
 		o.Trend = append(o.Trend, Point{
-			at, *score, c.Count(risk.Vulnerable), c.Count(risk.Attacked), c.Count(risk.Compromised), c.Count(risk.Ticketed),
+			at, *score, c.Count(risk.Vulnerable),
+			c.Count(risk.Attacked), c.Count(risk.Compromised), c.Count(risk.Ticketed),
 		})
 	}
 }

@@ -209,7 +209,8 @@ func printVulnerabilities(
 	for i, vulnerability := range vulns {
 		severities[vulnerability.Severity.String()]++
 		if all || i < 20 {
-			t.Row(vulnerability.Priority, command.Endpoint(vulnerability.Host, vulnerability.Port), vulnerability.ID, terminal.Cut(terminal.Clean(vulnerability.Title), 80),
+			t.Row(vulnerability.Priority, command.Endpoint(vulnerability.Host, vulnerability.Port), vulnerability.ID,
+				terminal.Cut(terminal.Clean(vulnerability.Title), 80),
 				strings.Join(vulnerability.Tools, ","), risktext.Text{Env: e}.Reasons(vulnerability.Reasons))
 		}
 	}

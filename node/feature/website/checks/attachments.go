@@ -223,7 +223,8 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
-		if a := &known.Attachments[i]; a.UnreadReason != errOtherDomain.Error() && (!a.Unconfirmed || a.LastAttempt.IsZero()) {
+		if a := &known.Attachments[i]; a.UnreadReason != errOtherDomain.Error() &&
+			(!a.Unconfirmed || a.LastAttempt.IsZero()) {
 			order = append(order, a)
 		}
 	}

@@ -40,7 +40,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 			view.Signs = append(view.Signs, leakSign(answer.URL, file.LeakCounts))
 		}
 	} else if answer.Address.IsValid() {
-		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs, c.Files(ctx, view.Page, &Surroundings{}))
+		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs,
+			c.Files(ctx, view.Page, &Surroundings{}))
 		rendered, err := c.Render(ctx)
 		if err != nil {
 			result.Partial = err.Error()

@@ -123,7 +123,8 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		return true
 	}
 	a := c.Get(ctx)
-	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" && !c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
+	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" &&
+		!c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
 	switch page := c.Read(ctx, a).Outline; {
 	// Accept the first addresses ever seen, and any server with a valid certificate.
 	case len(known.Known) == 0, validCert:

@@ -187,7 +187,8 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
-		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) || textextract.IsDocumentName(u.Path)
+		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
+			textextract.IsDocumentName(u.Path)
 	})
 	// Links never followed have the index -1 and come first, and then the least recently followed.
 	slices.SortStableFunc(links, func(a, b *url.URL) int {

@@ -150,7 +150,8 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	})
 	sc.addIf(secure && sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
 		Vulnerability{"old-tls", "", "medium", "TLS 1.0 or 1.1 is accepted", "仍支持 TLS 1.0 或 1.1"})
-	sc.addIf(header.Get("X-Frame-Options") == "" && !strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors"),
+	sc.addIf(header.Get("X-Frame-Options") == "" &&
+		!strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors"),
 		Vulnerability{"framing", "", "low", "Anybody may frame the page", "未防护点击劫持"})
 	sc.addIf(slices.ContainsFunc(header.Values("Set-Cookie"), func(line string) bool {
 		cookie, err := http.ParseSetCookie(line)

@@ -261,7 +261,8 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 			add("  "+e.T(vuln.Grade().String()), "%s %s", vuln.Title, vuln.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(e.Message(observation.ScanBlockedReason), command.FormatTime(observation.NextScan)))
+	add("next checkup", "%s",
+		cmp.Or(e.Message(observation.ScanBlockedReason), command.FormatTime(observation.NextScan)))
 	return lines
 }
 

@@ -20,7 +20,9 @@ func Interfaces(ctx context.Context, c *api.Client) ([]api.NetworkInterface, err
 
 // PutCollected replaces the source or input of that name, or adds one when the name is empty. route is RouteSources or
 // RouteInputs.
-func PutCollected(ctx context.Context, c *api.Client, route, name string, r api.CollectRequest) (api.CollectorItem, error) {
+func PutCollected(
+	ctx context.Context, c *api.Client, route, name string, r api.CollectRequest,
+) (api.CollectorItem, error) {
 	if name == "" {
 		return api.Post[api.CollectorItem](ctx, c, route, r)
 	}

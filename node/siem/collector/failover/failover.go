@@ -192,7 +192,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		description := ""
 		switch {
 		case a.Owner == me && in.shouldReturnHome(a):
-			a.Owner, a.ReturnRequested, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial),
+			a.Owner, a.ReturnRequested, a.Serial, description = a.Home, false,
+				max(a.Serial, s.readPositions(in.id).Serial),
 				"handed back to node "+a.Home
 		case a.Owner == me:
 			if ownedSince.IsZero() {

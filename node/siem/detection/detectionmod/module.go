@@ -70,7 +70,12 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openEngine(); err != nil {
 		return err
 	}
-	m.blocklists = &policy.Blocklists{Site: m.Config.Site, Enforcer: m.enforcer, Protected: m.tree.Protected, Logger: m.Log}
+	m.blocklists = &policy.Blocklists{
+		Site:      m.Config.Site,
+		Enforcer:  m.enforcer,
+		Protected: m.tree.Protected,
+		Logger:    m.Log,
+	}
 	for kind, builder := range map[string]policy.Builder{
 		policy.KindBuiltin:    m.Builtin,
 		policy.KindOverrides:  overridesBuilder{m},

@@ -88,7 +88,8 @@ func views(data []byte, buffer string) []view {
 		}
 		list = append(list, view{data: dotted})
 	case strings.Contains(buffer, "url_decode"):
-		list = append(list, percentDecodedView(data), percentDecodedView(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
+		list = append(list, percentDecodedView(data),
+			percentDecodedView(bytes.ReplaceAll(data, []byte("+"), []byte(" "))))
 	case strings.Contains(buffer, "uri") || strings.Contains(buffer, "_line"):
 		list = append(list, percentDecodedView(data))
 	}

@@ -68,7 +68,8 @@ func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.Audit
 
 // ExportAudit records the export in the audit trail, and returns a function that writes the file.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
-	if err := m.AuditDisclosure(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Reason); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format,
+		r.Reason); err != nil {
 		return nil, err
 	}
 	switch lines := m.auditLines(ctx, api.AuditFilter{Since: r.Since, Until: r.Until, Site: r.Site}); r.Format {

@@ -32,7 +32,8 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	var list []api.QueryWarning
 	expanded := search.Expand(r.Store, r.Expr)
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.UnknownFields, r.Top) {
-		expanded.UnknownFields = append(expanded.UnknownFields, search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
+		expanded.UnknownFields = append(expanded.UnknownFields,
+			search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
 	}
 	for _, w := range expanded.Warnings(lacks) {
 		list = append(list, api.QueryWarning(w))

@@ -86,7 +86,8 @@ func cancelCommand() command.Command {
 
     fengsui availability cancel 7f3a9c2e`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteWindow, f.Args[0]), nil, nil)
+				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteWindow, f.Args[0]), nil,
+					nil)
 				return command.Present(f, done, err, func(struct{}) string {
 					return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n"
 				})

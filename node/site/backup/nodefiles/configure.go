@@ -102,7 +102,9 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 }
 
 // dropSetting removes the setting that a problem is about, and reports whether that setting came from the backup.
-func (r *restorer) dropSetting(fromBackup *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
+func (r *restorer) dropSetting(
+	fromBackup *[]config.Setting, lists map[string][][]config.Setting, p config.Problem,
+) bool {
 	if i := indexOf(*fromBackup, p.Key); i >= 0 {
 		r.AddMissing(p.Key, "was %s, and %s", (*fromBackup)[i].Value, p.Text)
 		*fromBackup = slices.Delete(*fromBackup, i, i+1)

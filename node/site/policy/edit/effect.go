@@ -100,7 +100,9 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 // markCoveredElsewhere marks the changes that have no effect at some sites, because another list there covers the same
 // entry. It considers the lists of this site and of the sites above. It sets HeldBy to the covering lists, and HeldAt
 // to the affected sites, or to nil if all sites are affected.
-func (e *Editor) markCoveredElsewhere(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
+func (e *Editor) markCoveredElsewhere(
+	ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange,
+) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}
@@ -131,7 +133,11 @@ func (e *Editor) markCoveredElsewhere(ctx context.Context, r api.PolicyRequest, 
 	for _, site := range sites {
 		recordCovered(site, own, draft)
 		// Find the versions of each list of this kind that may be enforced at the site now.
-		all, err := e.Rollouts.Store.EvaluateTerms(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now},
+		all, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
+			Site: identity.Site(site),
+			Tree: e.Rollouts.Tree,
+			Now:  now,
+		},
 			func(kind string) bool { return kind == r.Kind })
 		if err != nil {
 			return err

@@ -186,7 +186,8 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.Po
 		return svc.setHold(ctx, verb == "hold", kind, name, act)
 	}
 	// After a restore, only the sites below may have the policy. It can still be withdrawn.
-	if verb == "withdraw" && act.Version == 0 && svc.CheckEditable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
+	if verb == "withdraw" && act.Version == 0 && svc.CheckEditable(kind, name) == nil &&
+		svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}
 	history, err := svc.OwnPolicy(kind, name, act.Version)

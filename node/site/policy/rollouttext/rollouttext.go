@@ -108,7 +108,8 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	}
 	t := terminal.NewTable("site", "wave>", "runs>", "state", "since", "health", "reason…")
 	for _, site := range s.Sites {
-		t.Row(site.Site, orDash(site.Wave), orDash(site.VersionInForce), command.Word(site.State), command.FormatTime(site.At),
+		t.Row(site.Site, orDash(site.Wave), orDash(site.VersionInForce), command.Word(site.State),
+			command.FormatTime(site.At),
 			command.Word(site.Health), reason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
@@ -152,7 +153,8 @@ func Failure(s api.PolicyStatus) error {
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	changes, printer := c.Changes, translator(w)
 	if changes.Refusal == "" {
-		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", changes.After, changes.Before,
+		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", changes.After,
+			changes.Before,
 			changes.Added, changes.Changed, changes.Removed))
 	}
 	if changes.Shrinks {

@@ -43,7 +43,9 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	releases, err := m.svc.Dir.State()
-	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil) // The redo file is disabled during a trial, because a rollback may start an earlier release that cannot read it. The follower reports any error.
+	// The redo file is disabled during a trial, because a rollback may start an earlier release that cannot read it.
+	// The follower reports any error.
+	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil)
 	// Starts does not include this start yet. It is counted when the node has joined its cluster.
 	starts, err := m.Cred.Starts()
 	if err != nil {

@@ -71,7 +71,8 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
 	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts, s.Version,
+	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
+		s.Version,
 		formatNodes(p.tr, s),
 		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs),
 		terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))

@@ -33,7 +33,8 @@ func ImportEntries(ctx context.Context, c *api.Client, kind string, t TableImpor
 
 // UndoImport undoes an import, or the latest one if id is empty.
 func UndoImport(ctx context.Context, c *api.Client, kind, id string) (directory.Undone, error) {
-	return api.Post[directory.Undone](ctx, c, api.FillRoute(RouteDirectory+"/{kind}/import/undo", kind), ImportUndo{ID: id})
+	return api.Post[directory.Undone](ctx, c, api.FillRoute(RouteDirectory+"/{kind}/import/undo", kind),
+		ImportUndo{ID: id})
 }
 
 // EntriesTemplate returns a table to fill in.

@@ -197,7 +197,9 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := kindOf(word); kind != "" {
 		return kind, nil
 	}
-	for _, column := range []struct{ field, yes, no string }{{"is_off", kindOff, kindWork}, {"is_worked", kindWork, kindOff}} {
+	for _, column := range []struct{ field, yes, no string }{
+		{"is_off", kindOff, kindWork}, {"is_worked", kindWork, kindOff},
+	} {
 		switch strings.ToLower(listfile.Cell(row, column.field)) {
 		case "是", "yes", "y", "true", "1", "√":
 			return column.yes, nil

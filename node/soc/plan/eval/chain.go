@@ -86,7 +86,8 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 			return true
 		}
 		// The case began at a later step of the chain.
-		if j == 0 && slices.ContainsFunc(positionsOf(c, e.Kind), func(p chainPosition) bool { return p.stepIndex > step }) {
+		if j == 0 &&
+			slices.ContainsFunc(positionsOf(c, e.Kind), func(p chainPosition) bool { return p.stepIndex > step }) {
 			return true
 		}
 		// The allowed action has happened, which uses up all earlier signatures.

@@ -114,7 +114,8 @@ func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string)
 	return emptyOrEqual(expected.What, clock.Obligation) && same(roleName(c.plan, expected.From), clock.From) &&
 		same(expected.Via, clock.Via) &&
 		same(expected.Clause, clock.Clause) &&
-		(expected.ToAny == nil || clock.AnyRecipient) && (expected.Optional == nil || *expected.Optional == clock.Optional) &&
+		(expected.ToAny == nil || clock.AnyRecipient) &&
+		(expected.Optional == nil || *expected.Optional == clock.Optional) &&
 		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
 		sameTime(expected.Start, plan.Due{At: clock.Start}) && sameTime(expected.Due, clock.Due) &&
 		sameTime(expected.Remind, clock.Remind) &&

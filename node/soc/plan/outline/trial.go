@@ -65,7 +65,8 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 			})
 	})
 	for _, x := range v.Clocks {
-		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON
+		// such a year cannot be shown or encoded as JSON
+		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
 			continue
 		}
 		t.Clocks = append(t.Clocks, Obligation{

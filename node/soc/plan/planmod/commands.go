@@ -259,7 +259,8 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 	if v.Level != 0 {
 		level = p.LevelKey(v.Level) + " " + p.Levels.Names[v.Level-1].ZH
 	}
-	if err := command.PrintPairs(e.Stdout, "time", result.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.LevelClause,
+	if err := command.PrintPairs(e.Stdout, "time", result.Now.Format("2006-01-02 15:04"),
+		"level", level+"  "+v.LevelClause,
 		"state", v.State.ZH); err != nil {
 		return err
 	}

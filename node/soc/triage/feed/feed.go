@@ -222,8 +222,8 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 	return missed, err
 }
 
-// Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is safe
-// for concurrent use.
+// Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is
+// safe for concurrent use.
 func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 
 // groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert.

@@ -84,7 +84,8 @@ func (m *Module) openTriage() error {
 		m.detection.Suppressions.SuppressedCount)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.",
 		adapter.acts.Refused)
-	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.", adapter.acts.Dropped)
+	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.",
+		adapter.acts.Dropped)
 	return nil
 }
 

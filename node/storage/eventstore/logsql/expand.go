@@ -98,9 +98,10 @@ type expander struct {
 
 	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	useIndex           bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
-	indexed            bool // at least one such lookup was added
-	mayMatchWordsField bool // a filter on several fields is not plain text, so it might match the internal column WordsField
+	useIndex bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
+	indexed  bool // at least one such lookup was added
+	// a filter on several fields is not plain text, so it might match the internal column WordsField
+	mayMatchWordsField bool
 }
 
 // expand runs an expander over src. valid means that src is already valid LogsQL. With widen, search terms also get the

@@ -140,7 +140,8 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 
 func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	x := Expand("sorce.ip:1 own=2 source.ip:3 x*:4 _time:5m !失败 !word -source.ip:10.0.0.0/8")
-	if !slices.Equal(x.UnknownFields, []string{"sorce.ip", "own"}) || !slices.Equal(x.NarrowNegations, []string{"失败", "10.0.0.0/8"}) {
+	if !slices.Equal(x.UnknownFields, []string{"sorce.ip", "own"}) ||
+		!slices.Equal(x.NarrowNegations, []string{"失败", "10.0.0.0/8"}) {
 		t.Errorf("%+v", x)
 	}
 	if near, far := NearestField("sorce.ip"), NearestField("qqqq"); near != "source.ip" || far != "" {

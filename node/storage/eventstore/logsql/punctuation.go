@@ -30,7 +30,8 @@ func normalizePunctuation(src string) *rewriter {
 		case ascii == "[", ascii == "(" && rw.afterRangeName(0):
 			openLists++
 		case ascii == "(" &&
-			(openLists > 0 || rw.pos > 0 && !t.spaceBefore && rw.peek(-1).isWord() && !rw.peek(-1).is("not", "and", "or")):
+			(openLists > 0 ||
+				rw.pos > 0 && !t.spaceBefore && rw.peek(-1).isWord() && !rw.peek(-1).is("not", "and", "or")):
 			openLists++
 		case (ascii == ")" || ascii == "]") && openLists > 0:
 			openLists--

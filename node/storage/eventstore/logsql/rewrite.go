@@ -150,7 +150,9 @@ func (r *rewriter) rewriteFilter(named bool) {
 			}
 		}
 		r.pos++
-	case named && (r.fieldName != "" || !r.atFieldName()): // The field is known, so a value follows. The exception is an empty field name, after which the engine accepts another name.
+	case named && (r.fieldName != "" || !r.atFieldName()):
+		// The field is known, so a value follows. The exception is an empty field name, after which the engine accepts
+		// another name.
 		r.rewriteValue()
 	default:
 		r.rewriteFieldOrWord(first)

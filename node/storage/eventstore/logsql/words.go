@@ -130,9 +130,12 @@ func wordHash(word []byte) uint32 {
 }
 
 func appendHash(b []byte, hash uint32) []byte {
-	return utf8.AppendRune(utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits)), firstHashLetter+rune(hash&(1<<hashBits-1)))
+	return utf8.AppendRune(utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits)),
+		firstHashLetter+rune(hash&(1<<hashBits-1)))
 }
 
 func hasHashLetter(text string) bool {
-	return strings.ContainsFunc(text, func(r rune) bool { return r >= firstHashLetter && r < firstHashLetter+1<<hashBits })
+	return strings.ContainsFunc(text, func(r rune) bool {
+		return r >= firstHashLetter && r < firstHashLetter+1<<hashBits
+	})
 }

@@ -45,7 +45,9 @@ type CopySummary struct {
 // Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
 // engine, and engine is nil if that is not running. storageName identifies the storage; the files of one storage cannot
 // be decrypted as those of another.
-func Backup(ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault) (out CopySummary, err error) {
+func Backup(
+	ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault,
+) (out CopySummary, err error) {
 	days, err := Days(dir)
 	for _, day := range days {
 		if err = ctx.Err(); err == nil {
@@ -103,7 +105,8 @@ func backupDay(
 			out.AlreadyPresent++
 			continue
 		}
-		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault, encryptionPurpose(storageName, day, p),
+		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault,
+			encryptionPurpose(storageName, day, p),
 			func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
 		if err != nil {
 			return err

@@ -22,7 +22,9 @@ import (
 
 // Restore restores the days of a backup that the storage lacks. If no engine is running, it also adds missing parts to
 // existing days. Damaged items in the backup are reported, and do not prevent the rest from being restored.
-func Restore(ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault) (out CopySummary, err error) {
+func Restore(
+	ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault,
+) (out CopySummary, err error) {
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return out, fmt.Errorf("read the backup: %w", err)
@@ -122,7 +124,9 @@ func overlaps(part, dayDir string, have []string) bool {
 }
 
 // unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in out.
-func unpackDay(from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary) error {
+func unpackDay(
+	from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary,
+) error {
 	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}

@@ -172,7 +172,8 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err := os.WriteFile(manifest, []byte(day+"\nsignature AAAA\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if found, err = Verify(t.Context(), dir, signed); err != nil || len(found.BadManifests) != 1 || found.BadManifests[0] != day {
+	if found, err = Verify(t.Context(), dir,
+		signed); err != nil || len(found.BadManifests) != 1 || found.BadManifests[0] != day {
 		t.Errorf("a forged manifest: %+v, %v", found, err)
 	}
 }

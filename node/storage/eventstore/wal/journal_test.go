@@ -254,7 +254,8 @@ func TestAFullJournal(t *testing.T) {
 		for ; j.Offer(batch("flow", "dns")); taken += 2 {
 			<-time.After(flushInterval)
 		}
-		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Dropped["flow"] != 1 || st.Dropped["dns"] != 1 ||
+		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Dropped["flow"] != 1 ||
+			st.Dropped["dns"] != 1 ||
 			!errors.Is(st.Err, ErrFull) || st.Bytes > 4000 {
 			t.Fatalf("%d taken, %+v", taken, st)
 		}

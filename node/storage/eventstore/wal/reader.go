@@ -290,8 +290,8 @@ func (r *Reader) close() {
 	}
 }
 
-// Acknowledge acknowledges all events before a position: delivered of them were accepted by the destination, and refused
-// were rejected. The position is on disk when Acknowledge returns.
+// Acknowledge acknowledges all events before a position: delivered of them were accepted by the destination, and
+// refused were rejected. The position is on disk when Acknowledge returns.
 func (r *Reader) Acknowledge(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
 	at.Delivered = r.settled.Delivered + delivered
