@@ -1,11 +1,8 @@
 package journal
 
 import (
-	"time"
-
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
-	"go.etcd.io/bbolt"
 )
 
 // LaneEnds is the earlier name of [StreamEnds].
@@ -145,24 +142,3 @@ const Headed = StatementHead
 //
 // Deprecated: Use [StatementReceipt].
 const Receipts = StatementReceipt
-
-// Admits is the earlier name of [CheckGrant].
-//
-// Deprecated: Use [CheckGrant].
-func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	return CheckGrant(b, grant, now)
-}
-
-// AdmitsChild is the earlier name of [CheckChildGrant].
-//
-// Deprecated: Use [CheckChildGrant].
-func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
-	return CheckChildGrant(b, grant, now)
-}
-
-// Differs is the earlier name of [HeadConflicts].
-//
-// Deprecated: Use [HeadConflicts].
-func Differs(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
-	return HeadConflicts(b, l, seq, head)
-}

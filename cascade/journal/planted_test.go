@@ -24,7 +24,7 @@ var planted = []struct {
 	},
 	{"what the sender has seen is ignored", "ends.go", "seen == e.Hash()", "true", "TestTree"},
 	{"delivered is what the numbers say", "ends.go", "has(their.Last, their.After)", "true", "TestTree"},
-	{"doubt is taken for missing", "ends.go", "fate = Doubt", "fate = Missing", "TestTree"},
+	{"doubt is taken for missing", "ends.go", "state = Uncertain", "state = Missing", "TestTree"},
 	{"no producer marks", "mark.go", "return m, Recognised", "return m, Taken", "TestProducers"},
 	{"a batch may overtake the one before", "mark.go", "number == uint64(m)+1", "number > uint64(m)", "TestProducers"},
 	{

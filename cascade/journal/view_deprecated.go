@@ -1,6 +1,8 @@
 package journal
 
 import (
+	"time"
+
 	"go.etcd.io/bbolt"
 
 	"fengsui/cascade/wire"
@@ -33,4 +35,25 @@ func Lives(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error) 
 // Deprecated: Use [Statements].
 func Vouched(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
 	return Statements(b, kind, l)
+}
+
+// Admits is the earlier name of [CheckGrant].
+//
+// Deprecated: Use [CheckGrant].
+func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
+	return CheckGrant(b, grant, now)
+}
+
+// AdmitsChild is the earlier name of [CheckChildGrant].
+//
+// Deprecated: Use [CheckChildGrant].
+func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
+	return CheckChildGrant(b, grant, now)
+}
+
+// Differs is the earlier name of [HeadConflicts].
+//
+// Deprecated: Use [HeadConflicts].
+func Differs(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
+	return HeadConflicts(b, l, seq, head)
 }

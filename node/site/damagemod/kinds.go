@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -57,7 +58,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
 	dropSnapshot := func(name string) (string, error) { return cluster.DropSnapshot(raft, path.Base(path.Dir(name))) }
 	const copied, immutable, database = datadir.Copied, datadir.Immutable, datadir.Database
-	return append([]datadir.Kind{
+	return slices.Concat([]datadir.Kind{
 		configKind(),
 		{
 			Name:          kindKeys,
@@ -149,7 +150,12 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			Valid:     func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil },
 		},
 		{Name: kindBaseline, Patterns: globs("baselines", "business"), Permanent: true},
+	}, eventKinds(), cacheKinds())
+}
 
+// eventKinds lists the files of events, evidence, backups and releases.
+func eventKinds() []datadir.Kind {
+	return []datadir.Kind{
 		{Name: kindJournal, Patterns: globs("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
 		{
 			Name:        kindManifest,
@@ -160,7 +166,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{
 			Name:          kindPosition,
 			Patterns:      globs("events/*.position"),
-			Form:          copied,
+			Form:          datadir.Copied,
 			Permanent:     true,
 			Bulk:          true,
 			Valid:         json.Valid,
@@ -169,7 +175,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{
 			Name:          kindPosition,
 			Patterns:      globs("events/*.alerts"),
-			Form:          copied,
+			Form:          datadir.Copied,
 			Permanent:     true,
 			Bulk:          true,
 			Valid:         isTextLine,
@@ -187,7 +193,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{
 			Name:        kindEvidence,
 			Patterns:    globs("evidence/*.pcapng", "evidence/*.sealed"),
-			Form:        immutable,
+			Form:        datadir.Immutable,
 			MaxFiles:    10000,
 			Bulk:        true,
 			KeepInPlace: true,
@@ -196,7 +202,7 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{
 			Name:     kindBackups,
 			Patterns: globs("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
-			Form:     immutable,
+			Form:     datadir.Immutable,
 			Bulk:     true,
 		},
 		{Name: kindRelease, Patterns: globs(releasesFile), WrittenUnlocked: true, Valid: json.Valid},
@@ -207,8 +213,8 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			WrittenUnlocked: true,
 			Valid:           json.Valid,
 		},
-		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: immutable, Bulk: true, InUse: true},
-	}, cacheKinds()...)
+		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: datadir.Immutable, Bulk: true, InUse: true},
+	}
 }
 
 // cacheKinds lists the files whose loss loses no data.
