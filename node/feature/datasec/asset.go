@@ -33,7 +33,7 @@ type Asset struct {
 	// from its listing in the database's catalogue.
 	UnreadableReason string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
 	Seen             time.Time       `json:"seen"`
-	Fields           []Field         `json:"fields,omitempty" doc:"not in lists"`
+	Fields           []Element       `json:"fields,omitempty" doc:"not in lists"`
 	Vulnerabilities  []Vulnerability `json:"flaws,omitempty"`
 
 	// The fields below are computed, not stored.
@@ -44,8 +44,8 @@ type Asset struct {
 	Correction *Correction `json:"correction,omitempty"`
 }
 
-// Field is a table column, a member of an endpoint's responses, or a class of data in a file.
-type Field struct {
+// Element is a table column, a member of an endpoint's responses, or a class of data in a file.
+type Element struct {
 	dataclass.Label
 	Grade      int         `json:"grade,omitempty"`
 	Correction *Correction `json:"correction,omitempty"`

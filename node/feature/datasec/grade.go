@@ -41,7 +41,7 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 			return err
 		}
 		if fix.Field != "" &&
-			!slices.ContainsFunc(a.Fields, func(element Field) bool { return element.Name == fix.Field }) {
+			!slices.ContainsFunc(a.Fields, func(element Element) bool { return element.Name == fix.Field }) {
 			return docstore.Invalidf("asset %s has no field %q", a.ID, fix.Field)
 		}
 	}

@@ -180,8 +180,8 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 	}
 	for _, label := range verdict.Labels {
 		if len(after.Fields) < endpointFieldsMax &&
-			!slices.ContainsFunc(after.Fields, func(element Field) bool { return element.Name == label.Name }) {
-			after.Fields = append(after.Fields, Field{Label: label})
+			!slices.ContainsFunc(after.Fields, func(element Element) bool { return element.Name == label.Name }) {
+			after.Fields = append(after.Fields, Element{Label: label})
 			changed = true
 		}
 	}

@@ -221,7 +221,7 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	a.Seen = time.Now()
 	a.Name = displayName(a.Name)
 	for _, l := range labels {
-		a.Fields = append(a.Fields, Field{Label: l})
+		a.Fields = append(a.Fields, Element{Label: l})
 	}
 	if a.UnreadableReason != "" {
 		s.Unread.Add(1)

@@ -258,7 +258,7 @@ func dataShowCommand() command.Command {
 				}
 				fmt.Fprintln(f.Env.Stdout)
 				return command.PrintAll(f, a.Fields, []string{"field", "class", "grade", "matched", "sampled", "by…"},
-					func(field datasec.Field) []any {
+					func(field datasec.Element) []any {
 						// Basis says why the field has its class. A manual correction replaces it with the user's
 						// reason.
 						if field.Correction != nil {
@@ -290,9 +290,9 @@ func dataCorrectCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				field := datasec.Field{Correction: a.Correction}
+				field := datasec.Element{Correction: a.Correction}
 				if len(f.Args) > 1 {
-					i := slices.IndexFunc(a.Fields, func(field datasec.Field) bool { return field.Name == f.Args[1] })
+					i := slices.IndexFunc(a.Fields, func(field datasec.Element) bool { return field.Name == f.Args[1] })
 					if i < 0 {
 						return fmt.Errorf("%s has no field %q: see fengsui data show", f.Args[0], f.Args[1])
 					}
