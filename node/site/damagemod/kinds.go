@@ -150,11 +150,11 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			Valid:     func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil },
 		},
 		{Name: kindBaseline, Patterns: globs("baselines", "business"), Permanent: true},
-	}, eventKinds(), cacheKinds())
+	}, eventKinds(cfg), cacheKinds())
 }
 
 // eventKinds lists the files of events, evidence, backups and releases.
-func eventKinds() []datadir.Kind {
+func eventKinds(cfg *config.Config) []datadir.Kind {
 	return []datadir.Kind{
 		{Name: kindJournal, Patterns: globs("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
 		{
