@@ -67,7 +67,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Share = s.forward.ShareStatus()
 	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
-	// Folded counts the alerts that were merged into another alert's record.
+	// Aggregated counts the alerts that were merged into another alert's record.
 	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	// A missing quorum is normal for a moment at every start and change of leader.
 	if !out.Cluster.Quorum {

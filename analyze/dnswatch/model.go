@@ -60,7 +60,7 @@ func ReadModel(text []byte) (*Model, error) {
 }
 
 // ScoreName returns the log odds that a name was generated. It returns the minimum score for a name that is not
-// [Name.Spelt].
+// [Name.IsScorable].
 func (m *Model) ScoreName(n Name) float64 {
 	if !n.IsScorable() {
 		return -scoreMax

@@ -177,7 +177,7 @@ func (st *step) key(view *eventView) (key string) {
 }
 
 func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert {
-	// Quote returns an alert that is filled in from the event.
+	// AlertFromEvent returns an alert that is filled in from the event.
 	sc, a := as.scenario, sigma.AlertFromEvent(view.Event)
 	a.Detector = Name
 	a.Rule = sc.Name

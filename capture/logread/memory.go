@@ -208,7 +208,7 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's incomplete lines, whose parts returned the result Held. It must be called before
+// Save emits events for a sender's incomplete lines, whose parts returned the result JoinStats. It must be called before
 // those lines are acknowledged.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)

@@ -248,7 +248,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 		h.Read(line, r.now, r.zone())
 	}
 	r.applyPacks(line, r.from.Pack, e)
-	// Known means that a product-specific pack matched, rather than one that guesses.
+	// MatchedSpecificPack means that a product-specific pack matched, rather than one that guesses.
 	if r.packs.MatchedSpecificPack() {
 		return true
 	}

@@ -23,7 +23,7 @@ const (
 )
 
 // Serve calls handle for each connection in its own goroutine, until ctx ends or l fails. It then closes the
-// connections, which interrupts their reads, and waits for all handlers. Guard limits the number of connections.
+// connections, which interrupts their reads, and waits for all handlers. LimitConnections limits the number of connections.
 func Serve(
 	ctx context.Context,
 	in Intake,

@@ -111,7 +111,7 @@ func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ err
 // indexKeys returns the index keys that cover all acts that concern the child or came from it.
 func (s *session) indexKeys() []string {
 	keys := []string{keyDown, keyVia(s.peer.String()), keyHome(s.peer.Prefix())}
-	// Wards are sites whose data passes through the child although their codes are not below the child's.
+	// CarriedOutsideCode are sites whose data passes through the child although their codes are not below the child's.
 	for _, ward := range s.topology.CarriedOutsideCode(s.peer) {
 		keys = append(keys, keyHome(ward.Prefix()))
 	}

@@ -48,7 +48,7 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 		return false
 	}
 	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
-		// Wards are the sites reached through the child although their site codes are not below its code.
+		// CarriedOutsideCode are the sites reached through the child although their site codes are not below its code.
 		slices.ContainsFunc(tree.Document().CarriedOutsideCode(child), func(ward identity.Site) bool {
 			return isTargeted(tree, d, ward)
 		})

@@ -12,7 +12,7 @@ type Endings struct{ malformed, refused atomic.Uint64 }
 // Malformed counts sessions ended by a frame that broke a rule.
 func (e *Endings) Malformed() uint64 { return e.malformed.Load() }
 
-// Refused returns the number of refused sessions, plus the single requests counted by Refuse.
+// Refused returns the number of refused sessions, plus the single requests counted by CountRefused.
 func (e *Endings) Refused() uint64 { return e.refused.Load() }
 
 // CountRefused counts one request that was refused without ending its session.

@@ -323,7 +323,7 @@ func selfRoutes(r *Router) {
 }
 
 // me describes the user of a session. In the account, Seen and From are the time and address of the last login,
-// Recovery counts the unused recovery codes, and MustChangePassword means that the password must be changed first.
+// Recovery counts the unused recovery codes, and Fresh means that the password must be changed first.
 func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{

@@ -96,7 +96,7 @@ func checkFilter(s string) string {
 // checkZoneMember accepts a network, vlan:N or vni:N.
 func checkZoneMember(s string) string {
 	var z zone.Zone
-	// Member parses s and adds it to the zone, or returns the reason why it cannot.
+	// AddMember parses s and adds it to the zone, or returns the reason why it cannot.
 	if reason := z.AddMember(s); reason != "" {
 		return "is no member of a zone: " + reason
 	}

@@ -71,7 +71,7 @@ func senderFieldName(e *event.Event, name string) event.Name {
 
 // stripReservedFields removes from a sender's event the fields that only the node may set.
 func stripReservedFields(e *event.Event, kind string) {
-	// Disown removes the fields under "fengsui.".
+	// RemoveReservedFields removes the fields under "fengsui.".
 	e.RemoveReservedFields()
 	if e.Kind != kind { // the set of kinds stays small, so a sender's own kind becomes a field
 		e.Str(event.EventProvider, e.Kind)

@@ -45,7 +45,7 @@ func openCaseWithEntries(
 }
 
 // phoneReport returns a case entry for a report by telephone from caller, at office, to answeredBy. In an entry, What
-// is the event of the emergency plan, By is the role in which it was done, and Stated is the person on whose behalf it
+// is the event of the emergency plan, By is the role in which it was done, and DecidedBy is the person on whose behalf it
 // is recorded. The plan names its events and fields in Chinese.
 func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{

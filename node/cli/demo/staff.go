@@ -104,7 +104,7 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 	}
 	var roles []string
 	for _, r := range directory.Roles {
-		// Ours marks the roles that belong to this site's tier.
+		// MustFill marks the roles that belong to this site's tier.
 		if r.MustFill {
 			roles = append(roles, r.Role)
 		}

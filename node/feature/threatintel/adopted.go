@@ -104,7 +104,7 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 
 // weighUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
 // the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
-// severity. A Voice is one source's claim about the entry's value.
+// severity. A WeightedClaim is one source's claim about the entry's value.
 func (e *Entry) weighUnconfirmed(now time.Time) {
 	unconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.Voices, unconfirmed) {

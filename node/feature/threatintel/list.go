@@ -208,7 +208,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return p, nil
 	}
-	// Then scan the rest of the store, which reads values from disk. A Voice is one source's claim about a value.
+	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a value.
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	r := svc.reader(v)

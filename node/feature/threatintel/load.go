@@ -67,7 +67,7 @@ func (svc *Service) refresh() error {
 	if !v.index.BuiltFrom(tables) {
 		v.index = index.New(svc.seed, tables)
 	}
-	// With keeps the partial matches of the patterns that remain, and counts those beyond the limit.
+	// WithTexts keeps the partial matches of the patterns that remain, and counts those beyond the limit.
 	v.patterns, v.unevaluated = old.patterns.WithTexts(v.patternsInForce())
 	if v.unevaluated > old.unevaluated {
 		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.unevaluated,

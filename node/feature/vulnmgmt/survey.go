@@ -117,7 +117,7 @@ func (svc *Service) splitSurvey(
 	for _, f := range s.Findings {
 		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
 		products = append(products, f.Products()...)
-		// Stands reports whether the finding's status means that it is still present.
+		// NeedsFix reports whether the finding's status means that it is still present.
 		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
 			out.Information++
 			continue

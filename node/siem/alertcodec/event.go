@@ -45,7 +45,7 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 		if i == 0 {
 			e.Uint(event.AlertEvents, n)
 		} else {
-			// Further adds another value to the preceding field, which makes it a list.
+			// AppendListItem adds another value to the preceding field, which makes it a list.
 			e.AppendListItem(strconv.FormatUint(n, 10))
 		}
 	}

@@ -200,7 +200,7 @@ func copyStore(
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
-		// Kept lists earlier backups of days that were kept, because they may hold events that the store no longer has.
+		// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer has.
 		for _, day := range copied.Archived {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)

@@ -52,7 +52,7 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	refuse := func(name string) error {
 		return wire.Refuse(wire.CodeForbidden, "%s does not leave this site: ask there", name)
 	}
-	// Anywhere is set if the query searches all fields, and Names lists the fields that it names.
+	// ReadsOtherFields is set if the query searches all fields, and FieldNames lists the fields that it names.
 	readsWholeLines := parsed.ReadsOtherFields
 	for _, name := range parsed.FieldNames {
 		prefix, isWildcard := strings.CutSuffix(name, "*")

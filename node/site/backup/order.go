@@ -32,7 +32,7 @@ func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
 func lastBackupName(history []api.Backup) string {
 	var last string
 	for _, b := range history {
-		// Note is the path of the backup's manifest.
+		// ManifestPath is the path of the backup's manifest.
 		last = max(last, filepath.Base(b.ManifestPath))
 	}
 	return last

@@ -120,7 +120,7 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 // convert returns the record in the current format. An alert is split into the detection and the parties involved, so
 // that an export can omit the addresses.
 func (o *oldRecord) convert() journal.Record {
-	// The part tagged What holds the content. For an alert, a second part tagged Who holds the parties.
+	// The part tagged TagEvent holds the content. For an alert, a second part tagged TagParties holds the parties.
 	r := journal.Record{
 		ID:    o.id,
 		At:    o.at,

@@ -161,7 +161,7 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
-	// Way returns the uplink's current route. These roles mean that it has failed over from the regular parent.
+	// Current returns the uplink's current route. These roles mean that it has failed over from the regular parent.
 	if route := t.selector.Current(); t.Cluster.IsLeader() &&
 		(route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),

@@ -61,7 +61,7 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 		return !at.After(now)
 	}
 	for _, n := range notices {
-		// A Calling notice waits for a confirmation, and Next is when it escalates to its next round of people.
+		// A Calling notice waits for a confirmation, and NextRoundAt is when it escalates to its next round of people.
 		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
 			work.escalations = append(work.escalations, n.ID)
 		}

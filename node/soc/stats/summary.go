@@ -77,7 +77,7 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(Incidents, incident)
 	count(levelOf(r), incident)
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
-	// Conduct counts the reports about the incident that were late, missing, false or withheld.
+	// ReportingStats counts the reports about the incident that were late, missing, false or withheld.
 	count(Faulty,
 		incident &&
 			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {

@@ -21,7 +21,7 @@ const (
 )
 
 // Samples lets the agent send programs that appear on the host to the site. The host's owner grants it with --allow,
-// like the actions above, but it is never a value of Order.Do.
+// like the actions above, but it is never a value of Order.Action.
 const Samples = "samples"
 
 // IsolationMax is how long one order may isolate a host.

@@ -269,7 +269,7 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 		return s, false
 	case in.Lines == 0:
 		s.Detail = wordingf("启动以来未收到日志", "no line has arrived since it started")
-	// Count is the number of senders, and Silent lists those that have stopped.
+	// SenderCount is the number of senders, and Silent lists those that have stopped.
 	case in.SenderCount > 0 && len(in.Silent) >= in.SenderCount:
 		s.Detail = wordingf("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.SenderCount)
 	default:

@@ -101,7 +101,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Directory:   m.dispatch.Service.Directory.View,
 		Notify:      m.dispatch.Service.Notifier.Send,
 	}
-	// Below lists the addresses and names that the sites below claim as theirs.
+	// HostsBelow lists the addresses and names that the sites below claim as theirs.
 	cfg.HostsBelow = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store

@@ -92,7 +92,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		if truncated {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
-		// Unread counts the records that could not be read because their files are damaged.
+		// Unreadable counts the records that could not be read because their files are damaged.
 		shown = shown + len(page.Alerts)
 		unreadable = unreadable + page.Unreadable
 		filter.After = page.Next

@@ -67,7 +67,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	if len(found.Events) == 0 {
 		return out, nil
 	}
-	// Disclose writes the audit entry, before anything is shown.
+	// AuditDisclosure writes the audit entry, before anything is shown.
 	if err := m.AuditDisclosure(ctx, strings.Join(r.Events, " "),
 		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
 		return out, err

@@ -39,7 +39,7 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	if err != nil {
 		return nil, err
 	}
-	// Disclose writes the access and its reason to the audit trail. If that fails, nothing may be shown.
+	// AuditDisclosure writes the access and its reason to the audit trail. If that fails, nothing may be shown.
 	if err := m.AuditDisclosure(ctx, r.Name, kind, r.Why); err != nil {
 		return nil, errors.Join(err, found.Close())
 	}

@@ -44,7 +44,7 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	if b.UnverifiedReason != "" {
 		trial = e.Sprintf("not tried: %s", e.Message(b.UnverifiedReason))
 	}
-	// b.Note is the path of the backup's manifest.
+	// b.ManifestPath is the path of the backup's manifest.
 	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n",
 		terminal.Clean(b.ManifestPath),
 		b.StateBytes, b.Index, b.Segments, b.Copied, trial)

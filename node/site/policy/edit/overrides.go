@@ -296,7 +296,7 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 	}
 	var matchers []func(override.Change) bool
 	for _, what := range remove {
-		// Naming returns a predicate for the overrides that the text refers to.
+		// MatcherFor returns a predicate for the overrides that the text refers to.
 		matchers = append(matchers, override.MatcherFor(what))
 	}
 	var b strings.Builder

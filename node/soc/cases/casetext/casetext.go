@@ -182,7 +182,7 @@ func (p printer) tasks(v *cases.View) *terminal.Table {
 	return t
 }
 
-// approvals lists the steps of each approval chain. Stated names the approver if another user entered the step for
+// approvals lists the steps of each approval chain. DecidedBy names the approver if another user entered the step for
 // them.
 func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
@@ -275,7 +275,7 @@ func (p printer) arguments(o *cases.Offer) string {
 			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
-	// Ask names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
+	// Prompts names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
 	for _, key := range o.Prompts {
 		if key == "text" {
 			args = append(args, "--text …")

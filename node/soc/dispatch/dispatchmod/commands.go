@@ -65,7 +65,7 @@ func directoryRolesCommand() command.Command {
 				if err := command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Roles); err != nil {
 					return err
 				}
-				// Lack is "nobody" for a role that this site must fill and that has no holder.
+				// Shortfall is "nobody" for a role that this site must fill and that has no holder.
 				if vacant := slices.DeleteFunc(all.Roles, func(h directory.Holding) bool {
 					return h.Shortfall != "nobody"
 				}); len(vacant) > 0 {

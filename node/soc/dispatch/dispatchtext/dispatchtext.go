@@ -106,7 +106,7 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	t := terminal.NewTable("role", "stored as", "lacks", "held by")
 	name := nameResolver(c)
 	for _, r := range c.Roles {
-		// Ours means that this site must fill the role. Lack says whether a holder or a deputy is missing.
+		// MustFill means that this site must fill the role. Shortfall is set if a holder or a deputy is missing.
 		if r.MustFill || len(r.Persons) > 0 {
 			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
 				terminal.Cut(name("person", r.Persons...), 60))

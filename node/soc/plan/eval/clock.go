@@ -199,7 +199,7 @@ func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Tim
 	if d.Word != "" {
 		return d
 	}
-	// Dated means that the deadline is a whole day rather than an exact time.
+	// WholeDay means that the deadline is a whole day rather than an exact time.
 	if !d.WholeDay {
 		d.At = d.At.Add(until.Sub(from))
 		return d

@@ -85,7 +85,7 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, v)
 		}
-		// May lists the workflow actions that the caller may take.
+		// AllowedActions lists the workflow actions that the caller may take.
 		actions := make([]string, len(v.AllowedActions))
 		for i, action := range v.AllowedActions {
 			actions[i] = action
@@ -165,7 +165,7 @@ replaced; what a person has written stays above the new text, unless you --repla
 							v.ID); err != nil {
 							return v, err
 						}
-						// Seen is the version of the section that this edit replaces.
+						// BaseVersion is the version of the section that this edit replaces.
 						edit.BaseVersion = s.Version
 					}
 				}
