@@ -87,6 +87,7 @@ check: surface-check generated lint cross ## nothing public is removed, generate
 lint: $(NODE_MODULES) $(TOOLS)/golangci-lint-$(GOLANGCI_VERSION) $(TOOLS)/gofumpt-$(GOFUMPT_VERSION)
 	@out=$$(gofumpt -l $$(git ls-files '*.go' | grep -v '\.pb\.go$$')); [ -z "$$out" ] || { echo "not gofumpt-ed (make fmt):"; echo "$$out"; exit 1; }
 	CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) -trimpath" golangci-lint run
+	CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) -trimpath" golangci-lint run --config .golangci-new.yml
 	cd deploy/webscore && CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) -trimpath" golangci-lint run
 	cd $(WEB) && npm run --silent lint
 	deploy/lint-python
