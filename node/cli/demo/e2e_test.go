@@ -482,7 +482,7 @@ func TestDeadChildIsNamed(t *testing.T) {
 		t.Errorf("exit code %d", code)
 	}
 	for _, want := range []string{
-		"last lines of 440111/n1:", "process 440111/n1: ended by itself: signal: killed", "step ",
+		"last lines of 440111/n1:", "process 440111/n1: exited unexpectedly: signal: killed", "step ",
 	} {
 		if !strings.Contains(p.errs.String(), want) {
 			t.Errorf("does not say %q:\n%s", want, p.errs.String())

@@ -161,10 +161,10 @@ func TestBadSourcesAreRefusedAndPasswordsStay(t *testing.T) {
 	same(t, list[0].Address+list[0].Password, "10.0.0.1:3306")
 	for want, spoil := range map[string]func(*Source){
 		"password again": func(s *Source) { s.Address = "10.6.6.6" },
-		"no address":     func(s *Source) { s.Address = "10.0.0.1,10.6.6.6:3306" },
+		"not an address": func(s *Source) { s.Address = "10.0.0.1,10.6.6.6:3306" },
 		"already":        func(s *Source) { s.Version = 0 },
 		"everything":     func(s *Source) { s.Exclude = []string{"*.*"} },
-		"everybody":      func(s *Source) { s.Kind, s.Address = API, "0.0.0.0/0" },
+		"too broad":      func(s *Source) { s.Kind, s.Address = API, "0.0.0.0/0" },
 		"mounted below":  func(bad *Source) { bad.Kind, bad.Address = Folder, s.cfg.Mounts[0]+"/../etc" },
 		"letters":        func(s *Source) { s.ID = "a/b" },
 	} {

@@ -118,7 +118,7 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 		s.restartWith(func(cfg *Config) { cfg.NeedsTwoPersons = func() bool { return true } })
 		id := s.ask(plan.Isolate, server, time.Hour)
 		s.after(2*time.Second, "")
-		refused(t, second(s.Approve(ctx, officer, id)), "neither asked")
+		refused(t, second(s.Approve(ctx, officer, id)), "neither requested nor approved")
 		must(s.Approve(ctx, colleague, id))
 		s.after(time.Second, isolated)
 		s.lift(id)

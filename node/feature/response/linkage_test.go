@@ -118,7 +118,7 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, Duration: 2 * time.Hour})),
 			"allows 1h")
 		own := must(s.Submit(ctx, leader, Request{Act: plan.Block, Target: attacker, Duration: time.Hour}))[0].ID
-		refused(t, second(s.Approve(ctx, leader, own)), "neither asked")
+		refused(t, second(s.Approve(ctx, leader, own)), "neither requested nor approved")
 		refused(t, second(s.Approve(ctx, officer, own)), "市信息办")
 		declined, agreed := s.ask(plan.Block, attacker, time.Minute), s.ask(plan.Block, attacker, time.Minute)
 		must(s.Decline(ctx, leader, declined, "no"))
@@ -239,7 +239,7 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 				why)
 		}
 		gate.Address = "203.0.113.66:22"
-		refused(t, second(s.SetDevice(ctx, gate, false)), "secret anew")
+		refused(t, second(s.SetDevice(ctx, gate, false)), "requires the secret again")
 		gate.Profile, gate.Address, gate.Secret = "script", "/bin/sh", "x"
 		refused(t, second(s.SetDevice(ctx, gate, false)), "command line")
 	})

@@ -170,7 +170,7 @@ func TestCloudServicesAnswerInOneFormOrSayWhyNot(t *testing.T) {
 			"{pivots [192.0.2.1]} {addresses [192.0.2.2]} {registration [R]} {domains [a.bad.example]} {certificate [CN]}]",
 		"virustotal partial", "{detections [9]} {created [1970-01-02]}")
 	f("203.0.113.7", "threatbook refused the service says -4", "virustotal unknown")
-	f("10.0.0.1", "nobody outside is asked")
+	f("10.0.0.1", "not looked up externally")
 	server.Close()
 	f("bad.example", "threatbook offline")
 }

@@ -98,7 +98,7 @@ func TestASiteBelowExemptsNoHost(t *testing.T) {
 	s.is("bad.example", claim.Active)
 	s.is("203.0.113.7", claim.Active)
 	if _, err := s.QueryCloud(t.Context(),
-		"bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
+		"bad.example"); err == nil || !strings.Contains(err.Error(), "not looked up externally") {
 		t.Errorf("a cloud service would be asked about it: %v", err)
 	}
 }

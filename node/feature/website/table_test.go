@@ -55,7 +55,7 @@ func TestImportOfTablesAndLists(t *testing.T) {
 		"网址,名称\nhttps://a.example/,a\n建设中,b\n":                   "row 3",
 		"网站标识码,网址\n4.40106E+09,https://a.example/\n":             "an id is",
 		"网站标识码,网址\n1,https://a.example/\n1,https://b.example/\n": "another URL, in row 2",
-		"网址,监测间隔\nhttps://a.example/,经常\n":                       "no interval",
+		"网址,监测间隔\nhttps://a.example/,经常\n":                       "not an interval",
 		"https://a.example/\nftp://b.example/\n":                 "line 2",
 		manyWebsites(entriesMax + 1):                             "2000",
 	} {

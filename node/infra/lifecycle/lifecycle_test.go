@@ -64,7 +64,7 @@ func TestAStageThatHangsDoesNotHoldTheOthers(t *testing.T) {
 			Run:    func(ctx context.Context) error { <-ctx.Done(); ended = true; return nil },
 		})
 		r.Start(Service{Name: "hangs", Budget: time.Second, Run: func(context.Context) error { <-release; return nil }})
-		if err := r.Stop(); err == nil || !strings.Contains(err.Error(), "hangs: did not end within 1s") || !ended {
+		if err := r.Stop(); err == nil || !strings.Contains(err.Error(), "hangs: did not stop within 1s") || !ended {
 			t.Errorf("%v, ended %v", err, ended)
 		}
 		close(release)
@@ -87,7 +87,7 @@ func TestAStageThatBreaksIsReported(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	r.Start(Service{Name: "quiet", Budget: time.Second, Run: func(context.Context) error { return nil }})
-	if err := <-r.Failed; err.Error() != "quiet: ended by itself" {
+	if err := <-r.Failed; err.Error() != "quiet: exited on its own" {
 		t.Errorf("%v", err)
 	}
 	if err := r.Stop(); err == nil {

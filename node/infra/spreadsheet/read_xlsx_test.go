@@ -52,8 +52,8 @@ func TestRefusals(t *testing.T) {
 	for _, c := range [][2]string{
 		{`<row><c r="XFD2"><v>1</v></c></row>`, "128 columns"},
 		{`<row><c t="s"><v>7</v></c></row>`, "does not have"},
-		{strings.Repeat("<a>", 99), "more than any table needs"},
-		{strings.Repeat(" ", 2*tokenBytesMax), "more than any table needs"},
+		{strings.Repeat("<a>", 99), "too large for a table"},
+		{strings.Repeat(" ", 2*tokenBytesMax), "too large for a table"},
 		{`<!DOCTYPE a [<!ENTITY x SYSTEM "file:///etc/passwd">]><v>&x;</v>`, "damaged"},
 	} {
 		if _, err := rowsOf(workbookOf(t, c[0])); err == nil || !strings.Contains(err.Error(), c[1]) {

@@ -90,7 +90,7 @@ func TestAnAlertWithoutRoomSaysWhy(t *testing.T) {
 		for _, a := range sure(n.Alerts(ctx, api.AlertFilter{Limit: 1000})).Alerts {
 			err := sensormod.Evidence(ctx, n.Client,
 				sensormod.EvidenceRequest{Name: a.ID + ".pcapng", Why: "incident 7"}, io.Discard)
-			if err != nil && strings.Contains(err.Error(), "open alert groups and incidents hold the room") {
+			if err != nil && strings.Contains(err.Error(), "open alert groups and incidents occupy the space") {
 				return nil
 			}
 		}

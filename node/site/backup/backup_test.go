@@ -103,10 +103,10 @@ func TestDamageIsNamed(t *testing.T) {
 		to   string
 		want string
 	}{
-		"state changed":     {"*" + stateSuffix, "state", "stale", "it is not the state that its note names"},
+		"state changed":     {"*" + stateSuffix, "state", "stale", "does not match the state in its manifest"},
 		"note changed":      {"*" + manifestSuffix, `"index":7`, `"index":8`, "was changed after 440000 had signed it"},
-		"note cut off":      {"*" + manifestSuffix, "\n", "", "is damaged: its note"},
-		"note is nonsense":  {"*" + manifestSuffix, "{", "", "is damaged: its note"},
+		"note cut off":      {"*" + manifestSuffix, "\n", "", "is damaged: its manifest"},
+		"note is nonsense":  {"*" + manifestSuffix, "{", "", "is damaged: its manifest"},
 		"a path in it":      {"*" + manifestSuffix, `"state":"`, `"state":"../../`, "lacks keys or state"},
 		"of a newer format": {"*" + manifestSuffix, `"format":1`, `"format":2`, "format 2, this version reads 1"},
 	} {

@@ -143,7 +143,7 @@ func TestShop(t *testing.T) {
 					// A statement sent straight to the database leaves the shop's log empty, and Try refuses a file
 					// without acts.
 					result, err := Try(t.Context(), list, business.Site{}, []string{path}, nil)
-					if err != nil && !strings.Contains(err.Error(), "events is an act of a described system") {
+					if err != nil && !strings.Contains(err.Error(), "events belongs to a described system") {
 						t.Fatal(err)
 					}
 					for _, f := range result.Findings {

@@ -94,7 +94,7 @@ func TestAHostileDevice(t *testing.T) {
 	p := must(Read([]byte(appliance)))
 	p.Via, p.Open = ViaAgent, nil
 	for why, answer := range map[string]string{
-		"not fit":       "zone a;reboot",
+		"not safe":      "zone a;reboot",
 		"named 2":       "zone a\nzone b",
 		"names no zone": "\xff",
 		"longer than":   strings.Repeat("x", answerBytesMax+1),

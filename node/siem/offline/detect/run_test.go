@@ -196,7 +196,7 @@ func TestRunProblems(t *testing.T) {
 	f(1, "does not exist", "--rules", rules+"x", "--pcap", good)
 	f(1, "no such file", "--rules", rules, "--pcap", good+"x")
 	f(1, "holds no *.rules", "--rules", t.TempDir(), "--pcap", good)
-	f(1, "no gzip", "--rules", write(t, "x.tar.gz", "not gzip"), "--pcap", good)
+	f(1, "not a gzip", "--rules", write(t, "x.tar.gz", "not gzip"), "--pcap", good)
 	f(1, "reading", "--rules", rules, "--pcap", write(t, "garbage.pcap", "this is no capture file at all, really"))
 	f(1, "link type", "--rules", rules, "--pcap", pcapFile(t, 147, udpFrame("hello")))
 	f(1, "threshold file", "--rules", rules, "--pcap", good, "--threshold-file", rules+"x")

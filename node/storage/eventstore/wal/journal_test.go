@@ -326,7 +326,7 @@ func TestAFullDiskIsNoEnd(t *testing.T) {
 	for ; j.Offer(batch("flow")); taken++ {
 	}
 	if err := j.Stats().Err; !errors.Is(err, ErrFull) ||
-		!strings.Contains(err.Error(), "make room") && !strings.Contains(err.Error(), "make some") {
+		!strings.Contains(err.Error(), "free up space") {
 		t.Errorf("a full disk says %v", err)
 	}
 	if err := errors.Join(j.Commit(t.Context()), os.Remove(ballast)); err != nil {
