@@ -10,10 +10,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
+const signatureLabel gmcrypto.Label = "fengsui items v1"
+
 const (
-	signatureLabel gmcrypto.Label = "fengsui items v1"
-	batchMax                      = 32 // items under one signature
-	keyBytes                      = 8
+	batchMax = 32 // items under one signature
+	keyBytes = 8
 	// The header holds the flags, the key ID and the signature length.
 	headerBytes = 1 + keyBytes + 1
 	// A path step holds the sibling's side (0 for left, 1 for right) and its hash.

@@ -120,7 +120,7 @@ func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.
 	if _, err := detectionmod.SwitchBuiltin(t.Context(), county.Client,
 		api.BuiltinSwitch{
 			Select: []string{"port-scans"},
-		}); err == nil || !strings.Contains(err.Error(), `"port-scans" is no part`) {
+		}); err == nil || !strings.Contains(err.Error(), `"port-scans" is not a part`) {
 		t.Errorf("a mistyped id: %v", err)
 	}
 	if _, err := city.IssuePolicy(t.Context(), api.PolicyRequest{

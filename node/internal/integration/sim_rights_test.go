@@ -198,7 +198,7 @@ func TestAQuietStreamEndsWhenAnotherNodeTakesTheRight(t *testing.T) {
 			s.t.Fatal("the stream is still open")
 		}
 		reason := stream.Header().Get(http.TrailerPrefix + "Fengsui-End")
-		if !strings.Contains(reason, `the right "alerts"`) {
+		if !strings.Contains(reason, `the permission "alerts"`) {
 			s.t.Errorf("the stream ended with %q", reason)
 		}
 	})

@@ -290,7 +290,7 @@ func TestWhatCannotBeMigratedStaysAsItIs(t *testing.T) {
 			check(t, os.WriteFile(filepath.Join(cfg.Dir, format.File), []byte("two"), 0o600))
 		},
 		"do not belong": func(cfg *Config) { check(t, os.RemoveAll(filepath.Join(cfg.Dir, raftDir))) },
-		"record 1 of lane": func(cfg *Config) {
+		"record 1 of stream": func(cfg *Config) {
 			db, err := bbolt.Open(filepath.Join(cfg.Dir, stateDir, stateFile), 0o600, nil)
 			check(t, err)
 			check(t, errors.Join(db.Update(func(tx *bbolt.Tx) error {

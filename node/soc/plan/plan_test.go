@@ -169,7 +169,7 @@ func TestABrokenCalendarSaysWhere(t *testing.T) {
 		"2026-02-30,Mon,off,x":                             "c.csv:1:1",
 		"date,weekday,day,occasion\n2026-05-09,Fri,work,x": "c.csv:2: 2026-05-09 is a Sat",
 		"2026-05-09,Sat,maybe,x":                           "off or work",
-		"2026-05-09":                                       "no day of the calendar",
+		"2026-05-09":                                       "not a valid calendar line",
 	} {
 		if _, err := ReadCalendar("c.csv",
 			strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {

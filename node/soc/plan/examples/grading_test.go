@@ -69,7 +69,7 @@ func TestAnUnknownAnswerIsRefused(t *testing.T) {
 		"facts: {social_stability_affected: perhaps}":                       "it has: 是 (true), 否 (false)",
 		"facts: {may_affect: {important_systems: two}}":                     "takes a whole number",
 		"facts: {class: 病毒}":                                                "it has: 计算机病毒事件 (computer virus)",
-		`events: [{at: "2026-01-05 10:00", what: graded, level: V}]`:        "event 1: \"V\" is no level",
+		`events: [{at: "2026-01-05 10:00", what: graded, level: V}]`:        "event 1: \"V\" is not a value of level",
 		`events: [{at: "2026-01-05 10:00", what: graded, scope: the city}]`: "个别单位 (single unit)",
 	} {
 		s, err := Read("story.yaml", strings.NewReader("title: x\nplan: J1\nexpect: {}\n"+story))
