@@ -128,7 +128,7 @@ export default {
     how_text: [
       '每个来源的分量 = 它的把握 × 它的准确率 × 新鲜度（到期前从 1 降到一半）。可信度是至少一个来源说对、而说它无害的都说错的概率。同名的来源只算一次。',
       'The weight of a source is its confidence × our trust in it × freshness, which falls to a half by expiry. The whole is the chance ' +
-      'that one accuser is right and all who call it harmless are wrong. Sources of one name count once.',
+        'that one accuser is right and all who call it harmless are wrong. Sources of one name count once.',
     ],
     weight: ['{said} × {trust}% × 新鲜度 = {weight}', '{said} × {trust}% × freshness = {weight}'],
     harmless: ['判定无害', 'calls it harmless'],

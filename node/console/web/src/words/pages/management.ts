@@ -34,8 +34,8 @@ export default {
     method: [
       '平均认领用时：告警组从首条告警到首次认领、封禁、标记误报或办结的用时，不含尚未认领的。漏洞修复率：已修复 ÷（已修复 + 待修复）。监测覆盖：在线且有采集源的站点数 / 站点总数。漏洞修复率、态势得分（越高越好）和监测覆盖为当前值，不随统计期变化。',
       "Time to assign runs from a group's first alert until it is assigned, blocked, marked false or closed; groups that still wait are " +
-      "left out. Remediation rate is fixed ÷ (fixed + open). Coverage is the sites that are online and have a source, of all sites. These" +
-      " last two and the posture score (higher is better) are as of now, whatever the period.",
+        'left out. Remediation rate is fixed ÷ (fixed + open). Coverage is the sites that are online and have a source, of all sites. These' +
+        ' last two and the posture score (higher is better) are as of now, whatever the period.',
     ],
   },
 } satisfies Words
