@@ -233,7 +233,7 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 			"127.0.0.1":         "one host",
 			"::ffff:" + parent:  "parent",
 			"10.0.0.1":          "within reach",
-			"198.51.100.7":      "spare",
+			"198.51.100.7":      "allowlists",
 		} {
 			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, Duration: time.Hour})),
 				why)

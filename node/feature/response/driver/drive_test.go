@@ -95,7 +95,7 @@ func TestAHostileDevice(t *testing.T) {
 	p.Via, p.Open = ViaAgent, nil
 	for why, answer := range map[string]string{
 		"not safe":      "zone a;reboot",
-		"named 2":       "zone a\nzone b",
+		"returned 2":    "zone a\nzone b",
 		"names no zone": "\xff",
 		"longer than":   strings.Repeat("x", answerBytesMax+1),
 		"no answer":     "",
