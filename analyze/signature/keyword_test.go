@@ -15,7 +15,7 @@ import (
 	"fengsui/capture/proto/dns"
 )
 
-// onePacket tells whether a rule of these options matches a packet of its own.
+// onePacket reports whether a rule of these options matches a packet of its own.
 func onePacket(t *testing.T, options string, p *packet.Packet) bool {
 	t.Helper()
 	set, refused := Compile([]Source{{Name: "k", Text: "alert ip any any -> any any (" + options + "; sid:1;)"}},

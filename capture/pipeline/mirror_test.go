@@ -34,7 +34,7 @@ func tag(f *source.Frame, vlan uint16) {
 	f.OrigLen = len(f.Data)
 }
 
-// inStream tells whether inspectors saw text in a stream of that direction.
+// inStream reports whether inspectors saw text in a stream of that direction.
 func inStream(j *journal, dir flow.Direction, text string) bool {
 	return slices.ContainsFunc(j.lines, func(l string) bool {
 		return strings.Contains(l, "stream "+dir.String()) && strings.Contains(l, text)

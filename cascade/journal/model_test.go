@@ -358,7 +358,7 @@ func (w *world) judge() error {
 	return nil
 }
 
-// full tells whether a lane has as many strands above as it may: then what cannot be placed stays pending below, where
+// full reports whether a lane has as many strands above as it may: then what cannot be placed stays pending below, where
 // it is shown.
 func (w *world) full(k modelLane) bool {
 	return len(w.province.lane(k).ends) == BranchesMax || len(w.cities[0].lane(k).ends) == BranchesMax ||

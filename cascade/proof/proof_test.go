@@ -51,7 +51,7 @@ func authorities(t testing.TB) (province, county authority) {
 	return province, county
 }
 
-// export writes a lane of three batches and a gap; who tells whether addresses are withheld.
+// export writes a lane of three batches and a gap; who reports whether addresses are withheld.
 func export(t testing.TB, withhold bool) []byte {
 	t.Helper()
 	province, county := authorities(t)

@@ -270,7 +270,7 @@ func packages(t *testing.T) []pkg {
 	return all
 }
 
-// within tells whether folder is dir or lies below it.
+// within reports whether folder is dir or lies below it.
 func within(folder, dir string) bool {
 	return folder == dir || strings.HasPrefix(folder, dir+"/")
 }

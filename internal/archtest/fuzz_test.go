@@ -57,7 +57,7 @@ func TestEveryReaderOfForeignBytesIsFuzzed(t *testing.T) {
 	}
 }
 
-// calls tells whether a function calls a method of that name.
+// calls reports whether a function calls a method of that name.
 func calls(f *ast.FuncDecl, method string) bool {
 	found := false
 	ast.Inspect(f, func(n ast.Node) bool {

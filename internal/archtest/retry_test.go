@@ -81,7 +81,7 @@ func doublesItself(a *ast.AssignStmt) bool {
 	return false
 }
 
-// onlyWaits tells whether the statements are a select between a context and a timer, with no more than the timer's
+// onlyWaits reports whether the statements are a select between a context and a timer, with no more than the timer's
 // set-up and returns.
 func onlyWaits(body []ast.Stmt) (found bool) {
 	for _, s := range body {

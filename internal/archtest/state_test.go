@@ -76,12 +76,12 @@ func baseIdent(e ast.Expr) *ast.Ident {
 	}
 }
 
-// packageLevel tells whether id, as the parser resolved it, is declared outside every function.
+// packageLevel reports whether id, as the parser resolved it, is declared outside every function.
 func packageLevel(f *ast.File, id *ast.Ident) bool {
 	return id.Obj == nil || f.Scope.Lookup(id.Name) == id.Obj
 }
 
-// stateTable tells whether a file holds a table of replicated state.
+// stateTable reports whether a file holds a table of replicated state.
 func stateTable(s source) bool {
 	if base := path.Base(s.path); base != "table.go" && !strings.HasPrefix(base, "table_") {
 		return false

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Values of Row.Registration, which say whether an asset is registered and whether it was discovered.
+// Values of Row.Registration, which show whether an asset is registered and whether it was discovered.
 const (
 	StatusKnown   = "known"   // registered and found
 	StatusUnseen  = "unseen"  // registered, and not found

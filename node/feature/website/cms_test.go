@@ -214,7 +214,7 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 	return page, alarms
 }
 
-// suffer tells whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as
+// suffer reports whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as
 // they were.
 func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) bool {
 	was, key := s.post.Sighting, s.post.key.String()

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Reachability says whether a website can be reached from its probe sites.
+// Reachability records whether a website can be reached from its probe sites.
 type Reachability string
 
 // Values of Reachability.

@@ -129,7 +129,7 @@ func fragments(format string) (list [][]string) {
 	return list
 }
 
-// madeOf tells whether words are a sequence of known fragments.
+// madeOf reports whether words are a sequence of known fragments.
 func madeOf(words []string, known map[string]bool) bool {
 	reached := make([]bool, len(words)+1)
 	reached[0] = true

@@ -86,7 +86,7 @@ func (n *simNode) joinSigns() *signature.Signature {
 		sure(gmcrypto.GenerateKey()), n.node.Signer()))
 }
 
-// joinAgent tells whether an agent that pins a root gets a link within two tries.
+// joinAgent reports whether an agent that pins a root gets a link within two tries.
 func (n *simNode) joinAgent(root gmcrypto.Fingerprint) (err error) {
 	key, socket := sure(gmcrypto.GenerateKey()), sure(n.s.net.Listen("10.0.9.9:7430"))
 	defer socket.Close()

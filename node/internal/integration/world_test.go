@@ -133,7 +133,7 @@ func (n *testNode) start() *testNode {
 	return n
 }
 
-// storeListens says whether the node's engines have started, which the node itself does not wait for.
+// storeListens reports whether the node's engines have started, which the node itself does not wait for.
 func (n *testNode) storeListens() error {
 	for _, class := range []string{"alerts", "events", "logs"} {
 		c, err := net.Dial("unix", filepath.Join(n.cfg.Data, format.StoreDir, class, "engine.sock"))

@@ -147,7 +147,7 @@ func (r *rig) socket(ns netns.NsHandle, addr string) *net.UDPConn {
 	return c
 }
 
-// passes tells whether a packet from one socket reaches the other.
+// passes reports whether a packet from one socket reaches the other.
 func (r *rig) passes(from, to *net.UDPConn) bool {
 	r.t.Helper()
 	const patience = 150 * time.Millisecond

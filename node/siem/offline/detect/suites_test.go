@@ -50,7 +50,7 @@ func TestEvasion(t *testing.T) {
 	}
 }
 
-// seesMore tells whether every difference is an alert more, on a side of the exchange that a real host accepted.
+// seesMore reports whether every difference is an alert more, on a side of the exchange that a real host accepted.
 func seesMore(got outcome, host verdict) bool {
 	for sid, n := range got.more {
 		side := host.Accepts.Request
